@@ -1,8 +1,10 @@
 // Every change goes through one dialog, which shows its effect and its curl command, and offers an undo afterwards.
 /** @import {Call, Failure, Result} from './types.js' */
 import {lacksLogin, send} from './api.js';
+import {explain, joined} from './errors.js';
 import {html, nothing, render, repeat} from './lit.js';
 import {refresh} from './live.js';
+import {mistake} from './names.js';
 import {announce, said} from './outcome.js';
 import {redraw} from './route.js';
 import {session} from './session.js';
@@ -20,6 +22,7 @@ import {button, command, failed, notice} from './ui.js';
  * @property {'number' | 'password' | 'textarea' | 'checkbox' | 'file' | 'datetime-local'} [type]
  * @property {[string, string][]} [options]
  * @property {boolean} [optional]
+ * @property {import('./names.js').Rule} [rule] Needed only if the name does not tell it.
  * @property {number} [min] For a password, its least length.
  * @property {number} [max]
  * @property {string} [placeholder]
@@ -132,7 +135,8 @@ export function propose(action) {
   const shown = () => fields.filter(field => field.when?.(entered) ?? true);
   const values = () => Object.fromEntries(shown().map(({name}) => [name, entered[name]]));
   const allowed = () => action.allowed?.(values()) ?? true;
-  const ready = () => allowed() && action.ready?.(values()) !== false;
+  const wellFormed = () => !shown().some(field => mistakeIn(field, entered[field.name]));
+  const ready = () => allowed() && wellFormed() && action.ready?.(values()) !== false;
 
   /** @param {Event} event */
   async function submit(event) {
@@ -260,6 +264,9 @@ const initialValue = ({value, type, options}) =>
 /** @param {Field} field */
 const isTyped = ({type, options}) => !options && type !== 'checkbox' && type !== 'file';
 
+/** @param {Field} field @param {string} [value] */
+const mistakeIn = (field, value) => (isTyped(field) ? mistake(field, value) : '');
+
 /** That of the double click which has opened the dialog must not confirm it. @param {MouseEvent} event */
 function ignoreSecondClick(event) {
   if (event.detail > 1) event.preventDefault();
@@ -283,7 +290,7 @@ const isUncertain = ({status}) => status === 0 || status >= 500;
 function refusal({result: {failure}, steps: {done, total}}, need, uncertain) {
   if (!failure) return nothing;
   // The change that is in the way may be the user's own.
-  if (uncertain && failure.status === 409) return failed({status: 409, message: t('changedSinceAttempt')}, need);
+  if (uncertain && failure.status === 409) return failed({status: 409, kind: 'changed-since-attempt'}, need);
   return [
     failed(failure, need),
     done ? notice('warn', t('partlyDone', done, total)) : nothing,
@@ -306,7 +313,7 @@ async function sendAll({guard}, expected, calls, progressed, written) {
   let result = (await guard?.read()) ?? {};
   if (!result.failure && JSON.stringify(result.data) !== JSON.stringify(expected)) {
     if (written?.(result.data)) return {result: {}, results, steps: steps()};
-    result = {failure: {status: 409, message: t('conflict')}};
+    result = {failure: {status: 409, kind: 'conflict'}};
   }
   for (const call of all) {
     if (result.failure) break;
@@ -353,20 +360,21 @@ function announceResult(text, results, tools, stays = false) {
 
 /** What the server has said besides its success. @param {Result<any>[]} results */
 function remarks(results) {
-  const all = results.flatMap(({data, unreachable, remaining = []}) => [
-    data?.warning && t('perhapsNotHealed', data.warning),
+  const all = results.flatMap(({data, unreachable, remaining, fault}) => [
+    data?.warning && joined([t('perhapsNotHealed'), explain(data.fault, data.warning)]),
     unreachable && t('unreachable', unreachable.join(', ')),
-    ...remaining,
+    remaining && explain(fault, remaining.join(' ')),
   ]);
   return [...new Set(all.filter(Boolean))];
 }
 
 /** @param {Field} field @param {string} value @param {(event: Event) => void} changed */
 function input(field, value, changed) {
-  const hint = field.hint && `${field.name}-hint`;
+  const wrong = mistakeIn(field, value);
+  const hint = (wrong || field.hint) && `${field.name}-hint`;
   return html`<div class="field ${field.type ?? ''}">
-    <label @input=${changed}>${field.label}${control(field, value, hint ?? nothing)}</label>
-    ${hint && html`<small id=${hint}>${field.hint}</small>`}
+    <label @input=${changed}>${field.label}${control(field, value, hint || nothing)}</label>
+    ${hint && html`<small id=${hint} class=${wrong && 'mistake'} aria-live="polite">${wrong || field.hint}</small>`}
   </div>`;
 }
 

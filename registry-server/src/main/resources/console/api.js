@@ -41,7 +41,12 @@ export const lacksLogin = ({kind}) => kind === 'login-needed';
  */
 export function unwrap(status, body, fault) {
   if (status === 200 && !body.code)
-    return {data: body.code === 0 ? body.data : body, unreachable: body.unreachable, remaining: body.remaining};
+    return {
+      data: body.code === 0 ? body.data : body,
+      unreachable: body.unreachable,
+      remaining: body.remaining,
+      fault: fault ?? undefined,
+    };
   const message = [body.data, body.message, body].find(each => typeof each === 'string');
   const failure = {
     status,

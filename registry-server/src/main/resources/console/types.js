@@ -4,14 +4,14 @@
 /**
  * @typedef {{method: string, path: string, params: Params, file?: File, json?: unknown, saveAs?: string}} Call
  *   With a file or JSON as the body, the parameters go into the URL. `saveAs` names the file that gets the response.
- * @typedef {{status: number, code?: number, kind?: string, values?: Record<string, string>, cause?: string,
+ * @typedef {{status: number, code?: number, kind?: string, values?: Record<string, string>, further?: string[],
  *   message?: string}} Failure Status 0 means that the server did not answer. `errors.js` words it.
  */
 /** @typedef {{namespaceId: string, groupName: string, serviceName: string}} Service */
 
 /**
  * @template T
- * @typedef {{data?: T, failure?: Failure, unreachable?: string[], remaining?: string[]}} Result Empty while loading.
+ * @typedef {{data?: T, failure?: Failure, unreachable?: string[], remaining?: string[], fault?: string}} Result Empty while loading.
  */
 
 /**

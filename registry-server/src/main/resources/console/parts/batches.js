@@ -150,7 +150,7 @@ export function cloneEntries({filter: {namespaceId}, batches, total}) {
         label: t('clone.target'),
         options: targets.length > 1 ? [['', t('entries.choose')], ...targets] : targets,
       },
-      {name: 'group', label: t('clone.group'), placeholder: t('clone.sameGroup'), optional: true},
+      {name: 'group', label: t('clone.group'), rule: 'group-name', placeholder: t('clone.sameGroup'), optional: true},
       policyField(() => Boolean(preview.result.data?.changed.length)),
     ],
     effect: values =>
@@ -185,5 +185,5 @@ async function previewAll(calls, wanted) {
   // The server finds two copies with one name only within a call.
   const names = [...all.added, ...all.changed, ...all.equal].map(nameKey).sort();
   const twice = names.find((name, i) => name === names[i + 1]);
-  return twice ? {failure: {status: 400, message: t('clone.twice', twice)}} : {data: all};
+  return twice ? {failure: {status: 400, kind: 'cloned-twice', values: {name: twice}}} : {data: all};
 }

@@ -1,6 +1,7 @@
 // The LDAP directory and the OpenID provider of the member that answers, with a test of the directory's settings.
 /** @import {Result} from '../types.js' */
 import {send} from '../api.js';
+import {detail} from '../errors.js';
 import {html, nothing} from '../lit.js';
 import {watch} from '../live.js';
 import {redraw} from '../route.js';
@@ -27,7 +28,8 @@ export function sources() {
             {title: t('address'), cell: row => html`<code>${row.address}</code>`},
             {
               title: t('sourceProblem'),
-              cell: row => (row.problem ? html`${badge('bad', t('stepFailed'))} <code>${row.problem}</code>` : '–'),
+              cell: row =>
+                row.problem ? html`${badge('bad', t('stepFailed'))} <small>${detail(row.problem)}</small>` : '–',
             },
           ],
           {empty: t('noLoginSources')},

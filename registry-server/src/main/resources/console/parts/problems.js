@@ -1,5 +1,6 @@
 // The problems of the cluster, one row each.
 /** @import {Problem} from '../types.js' */
+import {detail, joined} from '../errors.js';
 import {html, nothing, repeat} from '../lit.js';
 import {namespaceName} from '../namespaces.js';
 import {link} from '../route.js';
@@ -22,7 +23,7 @@ export const problemList = problems =>
 /** @param {Problem} problem */
 function row(problem) {
   const [tone, picture] = lookOf(problem);
-  const {text, advice, lang} = sentences(problem);
+  const {text, advice, lang, cause} = sentences(problem);
   return html`<li class=${tone}>
     <span class="badge">${icon(picture)} ${term('severity', problem.severity)}</span>
     <details>
@@ -31,13 +32,14 @@ function row(problem) {
         <span lang=${lang}>${text}</span> ${icon('next')}
       </summary>
       <p><strong>${t('advice')}</strong> <span lang=${lang}>${advice}</span></p>
+      ${cause && html`<p><small>${detail(cause)}</small></p>`}
     </details>
     ${problem.sinceMillis ? ago(problem.sinceMillis) : nothing} ${linkButton(t('show'), target(problem))}
   </li>`;
 }
 
 /** A member of another version may report a problem that has only its English sentences. @param {Problem} problem */
-function sentences({reason, subject, text, advice, values = {}}) {
+function sentences({kind, reason, subject, text, advice, values = {}}) {
   if (!term('text', reason, '')) return {text, advice, lang: 'en'};
   const {namespaceId = '', groupName, serviceName, action = '', addresses = '', cause, endsMillis, omitted} = values;
   const place = [namespaceId !== 'public' && namespaceName(namespaceId), groupName !== 'DEFAULT_GROUP' && groupName]
@@ -53,7 +55,7 @@ function sentences({reason, subject, text, advice, values = {}}) {
     service: place ? `${serviceName} (${place})` : serviceName,
     addresses: Number(values.count) > addresses.split(', ').length ? t('andOthers', addresses) : addresses,
     action: callName(action),
-    cause: reason === 'denied' ? denialCause(cause) : term('cause', cause),
+    cause: denialCause(cause),
     endsMillis: time(Number(endsMillis)),
   };
   /** @param {string} family */
@@ -68,7 +70,7 @@ function sentences({reason, subject, text, advice, values = {}}) {
     omitted && t('moreOfKind', Number(omitted)),
   ];
   const steps = [values.holderLarge && t('holder.advice'), fill('advice')];
-  return {text: parts.filter(Boolean).join(' '), advice: steps.filter(Boolean).join(' '), lang: nothing};
+  return {text: joined(parts), advice: joined(steps), lang: nothing, cause: kind === 'refused' ? '' : cause};
 }
 
 /** @param {Problem} problem */

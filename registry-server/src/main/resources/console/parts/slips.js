@@ -1,5 +1,6 @@
 // The warnings of the syntax check about a text that is well-formed.
 /** @import {Finding} from '../types/entry.js' */
+import {explain} from '../errors.js';
 import {html, nothing} from '../lit.js';
 import {t} from '../text.js';
 import {button, notice} from '../ui.js';
@@ -12,7 +13,10 @@ export function slips(warnings = [], goTo) {
   if (!first) return nothing;
   const lines = warnings
     .slice(0, SHOWN_MAX)
-    .map(({line, column, message}) => html`<div><strong>${t('warningAt', line, column)}</strong> ${message}</div>`);
+    .map(
+      ({line, column, message, fault}) =>
+        html`<div><strong>${t('warningAt', line, column)}</strong> ${explain(fault, message)}</div>`,
+    );
   const further = warnings.slice(SHOWN_MAX).map(each => each.line);
   return notice('warn', [
     html`<div>${lines}${further.length ? t('warningsInLines', further.join(', ')) : nothing}</div>`,

@@ -56,7 +56,7 @@ async function create(username) {
     subject: username,
     need: t('passwordLogin'),
     fields: [
-      {name: 'name', label: t('tokenName'), placeholder: 'deploy'},
+      {name: 'name', label: t('tokenName'), rule: 'token-name', placeholder: 'deploy'},
       {
         name: 'username',
         label: t('user'),

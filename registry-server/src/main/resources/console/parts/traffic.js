@@ -204,7 +204,7 @@ async function editZone(named, zone) {
     subject: named,
     need: permission('operate'),
     fields: [
-      {name: 'name', label: t('zone'), when: () => !named},
+      {name: 'name', label: t('zone'), rule: 'zone-name', when: () => !named},
       {
         name: 'networks',
         label: t('networks'),

@@ -1,5 +1,6 @@
 /** @import {Member, Peer, Service, Target} from '../types.js' */
 import {propose} from '../action.js';
+import {detail} from '../errors.js';
 import {html, nothing} from '../lit.js';
 import {once, refresh, watch} from '../live.js';
 import {may, onlyVisible} from '../rights.js';
@@ -173,7 +174,7 @@ function comparison(service) {
       equal ? notice('good', t('equal')) : notice('warn', t('unequal', differences)),
       table(members, [
         {title: t('member'), cell: row => memberName(row.address)},
-        {title: t('records'), cell: row => row.records ?? row.reason},
+        {title: t('records'), cell: row => row.records ?? html`${t('silent')}<small>${detail(row.reason)}</small>`},
       ]),
     ],
     permission('discover', service),

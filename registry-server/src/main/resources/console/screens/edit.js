@@ -4,6 +4,7 @@
 /** @import {Draft} from '../parts/drafts.js' */
 import {propose} from '../action.js';
 import {send} from '../api.js';
+import {explain} from '../errors.js';
 import {html, keyed, nothing} from '../lit.js';
 import {refresh} from '../live.js';
 import {namespaceName} from '../namespaces.js';
@@ -275,7 +276,7 @@ function verdict(work, error) {
       'bad',
       html`<div>
           <strong>${stopped ? t('notSaved') : ''} ${t('syntaxErrorAt', error.line, error.column)}</strong>
-          ${error.message}
+          ${explain(error.fault, error.message)}
         </div>
         <div class="tools">${button(t('goToError'), () => work.code.goTo(error))}${anyway}</div>`,
     );
@@ -368,13 +369,13 @@ async function save(work, toSome = false, evenIfMalformed = false) {
   if (present.failure) {
     work.stopped = present;
   } else if (stateOf(present.data) !== stateOf(draft.base)) {
-    work.stopped = {failure: {status: 409, message: t('conflict')}};
+    work.stopped = {failure: {status: 409, kind: 'conflict'}};
     refresh();
     document.querySelector('.conflict')?.scrollIntoView();
   } else if (!values.content.trim()) {
-    work.stopped = {failure: {status: 400, message: t('emptyText')}};
+    work.stopped = {failure: {status: 400, kind: 'empty-text'}};
   } else if (values.content.includes(MASK) && !draft.base?.content.includes(MASK)) {
-    work.stopped = {failure: {status: 400, message: t('pastedMask', MASK)}};
+    work.stopped = {failure: {status: 400, kind: 'pasted-mask', values: {mask: MASK}}};
   } else if (!evenIfMalformed && (malformed || syntax?.failure)) {
     work.stopped = {failure: syntax.failure, bySyntax: true};
     if (syntax.data) work.code.goTo(syntax.data);

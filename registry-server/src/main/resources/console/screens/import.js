@@ -4,7 +4,7 @@
 /** @import {Changed, ImportReport, Malformed, Name, Preview} from '../types/entries.js' */
 import {openDialog, propose} from '../action.js';
 import {send} from '../api.js';
-import {inChinese} from '../lang/zh/import-errors.js';
+import {explain} from '../errors.js';
 import {html, nothing, render} from '../lit.js';
 import {once} from '../live.js';
 import {namespaceName} from '../namespaces.js';
@@ -15,7 +15,7 @@ import {fieldNames, mayChangeAny, nameKey, pageOf, policyEffect, policyField} fr
 import {PAGE_SIZE, someNames, tally, wrapping, written} from '../parts/entries.js';
 import {zip} from '../parts/zip.js';
 import {chosenNamespace, here, link, redraw, route} from '../route.js';
-import {language, t} from '../text.js';
+import {t} from '../text.js';
 import {button, card, command, figures, heading, icon, linkButton, loaded, notice, pager, table} from '../ui.js';
 import {copyable, filter, filters} from '../ui.js';
 
@@ -70,16 +70,9 @@ export function view() {
     current &&
       (current.report
         ? result(current.report)
-        : loaded(worded(current.preview), data => review(current, data), configPermission('discover', {namespaceId}))),
+        : loaded(current.preview ?? {}, data => review(current, data), configPermission('discover', {namespaceId}))),
   ];
 }
-
-/** @param {string} message */
-const translated = message => (language === 'zh' ? inChinese(message) : message);
-
-/** @param {Result<Preview>} preview @returns {Result<Preview>} */
-const worded = (preview = {}) =>
-  preview.failure ? {failure: {...preview.failure, message: translated(preview.failure.message ?? '')}} : preview;
 
 /** @param {Event} event */
 async function choose(event) {
@@ -138,7 +131,7 @@ const previewCall = ({file, namespaceId}) => ({
 function previewed({file, loose, group}, namespaceId) {
   /** @type {Upload} */
   const started = {file, loose, group, namespaceId};
-  if (file.size > BYTES_MAX) return {...started, preview: {failure: {status: 413, message: t('import.tooLarge')}}};
+  if (file.size > BYTES_MAX) return {...started, preview: {failure: {status: 413, kind: 'file-too-large'}}};
   void send(previewCall(started)).then(preview => {
     started.preview = preview;
     redraw();
@@ -148,7 +141,7 @@ function previewed({file, loose, group}, namespaceId) {
 
 /** @param {Upload} current @param {Preview} preview */
 function review(current, preview) {
-  const unreadable = [...preview.invalid, ...preview.unrecognized.map(file => ({file, reason: t('import.noEntry')}))];
+  const unreadable = [...preview.invalid, ...preview.unrecognized.map(file => ({file, fault: 'stray-file'}))];
   const lists = {...preview, unreadable};
   const [kind] =
     KINDS.find(([each]) => each === route().params.show) ?? KINDS.find(([each]) => lists[each].length) ?? KINDS[1];
@@ -191,7 +184,10 @@ function findings(rows, title, summary) {
     table(rows.slice(0, PAGE_SIZE), [
       {title: t('dataId'), cell: row => wrapping(row.dataId)},
       {title: t('group'), cell: row => row.groupName},
-      {title: t('import.reason'), cell: row => t('import.errorAt', row.line, row.column, row.message)},
+      {
+        title: t('import.reason'),
+        cell: row => t('import.errorAt', row.line, row.column, explain(row.fault, row.message)),
+      },
     ]),
     rows.length > PAGE_SIZE ? t('andMore', rows.length - PAGE_SIZE) : nothing,
   ]);
@@ -204,9 +200,9 @@ function malformedWritten(preview, policy) {
   return preview.syntax.malformed.filter(each => keys.has(nameKey(each)));
 }
 
-/** @param {{file: string, reason: string}[]} rows */
+/** @param {{file: string, reason?: string, fault?: string}[]} rows */
 function files(rows) {
-  const page = pageOf(rows.map(({file, reason}, index) => ({file, reason: translated(reason), index})));
+  const page = pageOf(rows.map(({file, reason, fault}, index) => ({file, reason: explain(fault, reason), index})));
   const columns = /** @type {const} */ (['file', 'reason']);
   return [
     table(

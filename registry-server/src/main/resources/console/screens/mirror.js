@@ -1,5 +1,6 @@
 /** @import {Compared, Comparison, MemberLink, Obstacle, Report, Verdict} from '../types/mirror.js' */
 /** @import {Tone} from '../ui.js' */
+import {detail} from '../errors.js';
 import {html, nothing} from '../lit.js';
 import {watch} from '../live.js';
 import {namespaceName} from '../namespaces.js';
@@ -62,9 +63,17 @@ function content({move, switchOff, settings, links, comparison}) {
   if (!comparison) return notice('plain', term('obstacle', move.reasons[0]?.reason));
   const {comparedMillis, error} = comparison;
   // A link that is denied says what the mirror's user lacks.
-  const cause = links.find(link => link.denied)?.error ?? error ?? links.find(link => link.error)?.error;
+  const denial = links.find(link => link.denied)?.error;
+  const cause = denial ?? error ?? links.find(link => link.error)?.error;
   const age = error && comparedMillis ? t('comparedAt', time(comparedMillis)) : '';
-  const trouble = cause ? notice('warn', html`<span lang="en">${cause}</span><span>${age}</span>`) : nothing;
+  const lead = t(denial ? 'mirrorDenied' : error ? 'mirrorUnreadable' : 'mirrorCut');
+  const trouble = cause
+    ? notice(
+        'warn',
+        html`<span>${lead}<small>${detail(cause)}</small></span
+          ><span>${age}</span>`,
+      )
+    : nothing;
   const connections = card(t('connections'), linkTable(links));
   if (settings?.permanent) return [trouble, connections, comparedMillis ? services(comparison) : nothing];
   return [
@@ -193,7 +202,7 @@ function registered({instancesHere, instancesThere}) {
 
 /** Instances that differ for the same reason share a line. @param {Compared} row */
 function differences({differences: first, differenceCount, error}) {
-  if (error) return html`<span lang="en">${error}</span>`;
+  if (error) return html`${t('serviceNotCompared')}<small>${detail(error)}</small>`;
   if (!differenceCount) return nothing;
   /** @type {Map<string, typeof first>} */
   const groups = new Map();
@@ -210,7 +219,7 @@ function differences({differences: first, differenceCount, error}) {
       ${term('remedy', cause, '') || term('remedy', reason, '') || term('remedy', state, '')}
       ${node ? t('onNode', node) : ''}
       <small>${addresses} ${more && index === groups.size - 1 ? t('moreNodes', more) : ''}</small>
-      ${message ? html`<small lang="en">${message}</small>` : nothing}
+      ${message ? html`<small>${detail(message)}</small>` : nothing}
     </p>`;
   });
   return html`<div class="differences">${lines}</div>`;

@@ -90,7 +90,7 @@ const valuesOf = ({namespaceId, name, description}) => ({namespaceId, name, desc
 
 /** @param {Namespace} [row] @returns {[Field, Field]} */
 const fields = row => [
-  {name: 'name', label: t('namespaces.name'), value: row?.name},
+  {name: 'name', label: t('namespaces.name'), rule: 'namespace-name', value: row?.name},
   {name: 'description', label: t('entryField.desc'), value: row?.description, optional: true},
 ];
 

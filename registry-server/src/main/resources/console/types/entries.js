@@ -9,8 +9,8 @@
  * @typedef {{groupName: string, dataId: string}} Name
  * @typedef {{fromEntry?: string, beforeEntry?: string, ids: string[]}} Batch
  * @typedef {Name & {differences: string[], imported: Partial<Entry>}} Changed
- * @typedef {Name & {line: number, column: number, message: string}} Malformed
- * @typedef {{added: Name[], changed: Changed[], equal: Name[], invalid: {file: string, reason: string}[],
+ * @typedef {Name & {line: number, column: number, message: string, fault: string}} Malformed
+ * @typedef {{added: Name[], changed: Changed[], equal: Name[], invalid: {file: string, reason: string, fault: string}[],
  *   unrecognized: string[], syntax?: {malformed: Malformed[], unchecked: number}, warnings?: Malformed[]}} Preview
  * @typedef {{succCount: number, skipCount: number, unrecognizedCount?: number}} ImportReport
  * @typedef {'different' | 'onlyHere' | 'onlyThere' | 'equal'} State

@@ -19,7 +19,7 @@
  * @typedef {Key & {id: string, opType: string, md5: string, type: string, appName: string, extInfo: string,
  *   srcUser: string | null, srcIp: string, modifyTime: number, message?: string, changeSetId?: string,
  *   changeSetEntries?: number}} Change It holds the first text of an entry, or the text that it has replaced.
- * @typedef {{line: number, column: number, message: string}} Finding
+ * @typedef {{line: number, column: number, message: string, fault?: string}} Finding
  * @typedef {Finding & {valid: boolean, warnings?: Finding[]}} Verdict
  * @typedef {{groupName: string, dataId: string, action: 'restore' | 'change' | 'delete' | 'unknown', nid?: string,
  *   currentMd5?: string}} RewindStep

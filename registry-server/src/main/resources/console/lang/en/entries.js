@@ -49,7 +49,7 @@ export default {
   'clone.group': 'Into the group',
   'clone.sameGroup': 'Each keeps its group',
   'clone.need': 'the permission to read these entries and to change their copies',
-  'clone.twice': 'Two copies would be named {0}. Keep the groups, or select fewer entries.',
+  'error.cloned-twice': 'Two copies would be named {name}. Keep the groups, or select fewer entries.',
   'clone.done': 'Cloned into {0}.',
   'policy.label': 'Entries that differ',
   'policy.SKIP': 'Keep them as they are',
@@ -67,7 +67,7 @@ export default {
   'import.files': '{0} files',
   'import.group': 'Into the group',
   'import.dump': 'This is a SQL dump. Import it with this command; add --dry-run to see the plan first.',
-  'import.tooLarge': 'This file is far larger than an import may be. Export the entries in several archives.',
+  'error.file-too-large': 'This file is far larger than an import may be. Export the entries in several archives.',
   'import.added': 'New',
   'import.changed': 'Changed',
   'import.equal': 'Equal',
@@ -81,7 +81,7 @@ export default {
   'import.errorAt': 'Line {0}, column {1}: {2}',
   'import.file': 'File',
   'import.reason': 'Reason',
-  'import.noEntry':
+  'error.stray-file':
     'Not an entry: it is a README or the like, is empty, is not named group/dataId, or does not agree with the metadata.',
   'import.notYet': 'This is a preview. Nothing has been written.',
   'import.nothing': 'There is nothing to import: no entry would change.',

@@ -27,7 +27,7 @@ export default {
     'A listener has only received the text. Its client does not report whether it worked, so check the application.',
   twoWrites:
     'A Nacos client whose refresh has failed would ignore a single write. So YAML, properties, JSON and XML go back in two writes, which takes up to 10 s.',
-  perhapsNotHealed: 'An application may still have the bad values ({0}).',
+  perhapsNotHealed: 'An application may still have the bad values.',
   healOnRemoval: 'Also take its values back from running Nacos clients, in two writes',
   noEntry: 'This entry does not exist.',
   restInEditor: '{0} more characters follow. The editor shows the whole text.',
@@ -88,7 +88,6 @@ export default {
   saveAnyway: 'Save anyway',
   savingMalformed:
     'This text has a syntax error, so applications may fail to load it. A server that refuses malformed texts will not store it.',
-  emptyText: 'An entry needs some text.',
   editConflict: 'Conflict',
   changedMeanwhile:
     'Somebody changed this entry while you edited it ({0}). Copy what you need into your text below, then continue with yours.',
@@ -188,7 +187,8 @@ export default {
   // Secrets
   showSecrets: 'Show secrets',
   hideSecrets: 'Hide secrets',
-  pastedMask: 'The text holds a copied mask ({0}). Click “Show secrets”, and put the real value in its place.',
+  'error.pasted-mask':
+    'The text holds a copied mask ({mask}). Click “Show secrets”, and put the real value in its place.',
   encryption: 'Encryption',
   'encryption.server': 'AES, shown decrypted',
   'encryption.client': 'By a client, shown as stored',

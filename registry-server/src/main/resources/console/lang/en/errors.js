@@ -1,7 +1,6 @@
 // A sentence for each `ErrorCode` and each `Fault` of the server. {detail} stands for the server's own words.
 export default {
   errorDetail: 'Details: {0}',
-  twoSentences: '{0} {1}',
 
   // No answer of the server
   'error.no-answer': 'The server did not answer.',
@@ -10,7 +9,6 @@ export default {
 
   // By the status, or by the error code
   'error.other': 'The operation failed. {detail}',
-  'error.conflict': 'Nothing was saved: this has changed meanwhile, or already exists.',
   'error.too-large': 'The request is too large for the server. {detail}',
   'error.invalid-parameter': 'The server does not accept this input. {detail}',
   'error.missing-parameter': 'A required value is missing. {detail}',
@@ -90,5 +88,144 @@ export default {
   'error.no-member': '{address} is no member of this cluster.',
   'error.majority-needed':
     'The member cannot be removed: of the {left} that would stay, {answering} would answer, and a majority is {needed}.',
+  betweenSentences: ' ',
+  onlyBlanks: 'Enter more than blanks.',
   ssoFailed: 'Single sign-on failed. {0}',
+
+  // Values
+  'error.conflict': 'Nothing was saved: this has changed meanwhile, or already exists.',
+  'error.bad-value': '"{value}" is not allowed as {parameter}. {detail}',
+  'error.required': 'Enter the {parameter}.',
+  'error.too-long': 'The {parameter} may have at most {max} characters.',
+  'error.whole-number': 'The {parameter} must be a whole number.',
+  'error.out-of-range': 'The {parameter} must be a whole number from {min} to {max}.',
+  'error.too-many': 'The limit of {max} is reached. Remove some that are no longer needed.',
+
+  // Names, which the forms check too
+  'error.namespace-id': 'The id of a namespace has at most 64 characters: A to Z, a to z, digits, - and _.',
+  'error.namespace-name': 'The name of a namespace has at most 256 characters, and none of @ # $ % ^ & *.',
+  'error.service-name':
+    'The name of a service has at most 512 characters, and no blank, Chinese character, @@, or @ at its start.',
+  'error.group-name': 'A group has at most 128 characters: A to Z, a to z, digits and any of - _ : .',
+  'error.cluster-name': 'The name of a cluster has at most 64 characters: A to Z, a to z, digits and -.',
+  'error.host': 'Enter an IP address or a host name, without a port.',
+  'error.port': 'A port is a whole number from 0 to 65535.',
+  'error.data-id': 'A data id has at most 256 characters: A to Z, a to z, digits and any of - _ : .',
+  'error.gray-name': 'The name of a gray release has at most 64 characters: A to Z, a to z, digits and any of - _ : .',
+  'error.zone-name':
+    'The name of a zone starts with a letter or digit, and has at most 64 characters: A to Z, a to z, digits and any of - _ : .',
+
+  // Services and permissions
+  'error.network': '"{value}" is no network. Write an IP address and a number of bits, such as 10.0.0.0/8.',
+  'error.network-taken': 'The network {network} belongs to the zone {zone} already.',
+  'error.ephemeral-instance': 'An ephemeral instance cannot be removed. Stop its application, or drain its address.',
+  'error.no-client': 'This client is no longer connected, or has registered nothing.',
+  'error.namespace-not-empty': 'The namespace {id} is not empty, so it was not deleted. {detail}',
+  'error.useless-permission':
+    'No service or entry can match {resource}. Check its namespace, group, name and action. {detail}',
+  'error.token-too-long':
+    'A token of a user of the company login lasts at most {days} days. Give a pipeline a local user.',
+  'error.no-token': 'This token does not exist, or no longer.',
+  'error.tokens-remain': 'API tokens that this user created for others remain: {tokens}.',
+  'error.similar-users': 'Users with a similar name remain: {users}.',
+  'error.keys-fixed': 'The keys are set in registry.access.token-keys. Put a new one at its start, on each member.',
+  'error.not-finalized': 'This needs a finished upgrade. Upgrade all members, then run "registry upgrade finalize".',
+
+  // Entries
+  'error.at-entry': 'This concerns {entry}.',
+  'error.empty-text': 'An entry cannot be empty.',
+  'error.text-too-large': 'The text has {bytes} bytes, and the limit is {max}.',
+  'error.too-many-tags': 'An entry has at most {max} tags.',
+  'error.malformed':
+    'The server refuses malformed texts, and this one has a syntax error in line {line}, column {column}.',
+  'error.no-entry': 'This entry does not exist, or no longer.',
+  'error.no-version': 'The history no longer has this version.',
+  'error.entries-full': 'The server holds at most {max} entries. Delete some first.',
+  'error.too-much-at-once': 'These are too many entries, or too large ones, for one operation. Choose fewer. {detail}',
+  'error.stopped': 'This stopped after at least {done} of {total} entries. Repeat it for the rest.',
+  'error.no-release': 'The gray release {name} has ended.',
+  'error.releases-full': 'An entry has at most {max} gray releases. Stop or promote one first.',
+  'error.edited-since-release': 'Nothing was promoted: the entry was edited after the gray release began.',
+  'error.releases-in-the-way': 'Stop or promote these gray releases first: {names}.',
+  'error.gray-addresses':
+    '"{value}" is no address. Write IP addresses or networks such as 10.0.0.0/8, separated by commas.',
+  'error.gray-labels':
+    '"{value}" is no condition. Write key=value or key=value1,value2, joined by && and with each key once.',
+  'error.gray-name-reserved':
+    'The name "beta" is only for a release to addresses, and "tag_" only for one to that tag. Choose another name.',
+  'error.namespace-changed':
+    'Nothing was taken back, because the namespace has changed since the preview. Look at it again.',
+  'error.history-incomplete': 'The history is not complete that far back.',
+  'error.changed-since-set': 'Nothing was undone, because entries have changed since then: {entries}.',
+
+  // Warnings of a rollback
+  'error.one-write':
+    'The rollback of {entries} was made in one write, which may not reach a Nacos client whose refresh has failed.',
+  'error.cannot-heal-encrypted': 'Two writes are impossible, because a client has encrypted the text.',
+  'error.cannot-heal-format': 'Two writes are possible only for YAML, properties, JSON and XML.',
+  'error.cannot-heal-deletion': 'This deletion does not take values back from running applications.',
+  'error.cannot-heal-rewind': 'For such a client, roll its entry back to the same version.',
+  'error.listeners-unknown': 'The member {member} does not answer, so its listeners are unknown.',
+  'error.unconfirmed': 'Not all listeners confirmed the first write. Check their applications.',
+
+  // Archives
+  'error.no-zip': 'The file is no zip archive, or it is incomplete. For a SQL dump, run "registry import --from=FILE".',
+  'error.zip-damaged': 'The file {file} in the archive is damaged.',
+  'error.zip-encrypted': 'The archive has a password. Pack it again without one.',
+  'error.zip-method': 'The archive is compressed in an unknown way. Pack it again as a plain zip file.',
+  'error.zip-twice': 'The archive has the file {file} twice.',
+  'error.archive-empty':
+    'The archive has no entry. Its files must be named group/dataId, and be listed in .metadata.yml if it has one.',
+  'error.archive-too-many': 'An archive has at most {max} files. Split it by group or data id.',
+  'error.archive-too-large': 'An archive has at most {max} bytes when unpacked. Split it by group or data id.',
+  'error.two-exports': 'The archive has one export in {first} and one in {second}. Import one at a time.',
+  'error.mixed-directory':
+    'The directory {directory} has both entries and further directories. It must be one group, or a directory of groups.',
+  'error.bad-metadata': "The archive's list of entries, {file}, cannot be read. {detail}",
+  'error.not-utf8': 'The text is not in UTF-8, from byte {position} on.',
+
+  // Syntax
+  'error.yaml-indentation': 'Check the indentation, and put a value with a colon and a space into quotes. {detail}',
+  'error.yaml-colon': 'The key in line {line} needs a colon and a space after it.',
+  'error.yaml-tab': 'YAML is indented with spaces, not with tabs.',
+  'error.yaml-quotes': 'A value that starts with this character needs quotes.',
+  'error.yaml-open-quote': 'The quotes that open in line {line} are not closed.',
+  'error.duplicate-key': 'This key occurs twice. {detail}',
+  'error.bad-syntax': 'The parser cannot read this. Check brackets, quotes and separators. {detail}',
+  'error.ends-early': 'The text ends too early. A closing bracket or quote may be missing.',
+  'error.text-after-end': 'More text follows after the end of the value.',
+  'error.bad-character': 'The character {code} is not allowed.',
+  'error.bad-escape': 'A backslash and u need four hexadecimal digits. Write two backslashes for one.',
+  'error.near-secret': 'The mistake is at or after a secret, which may need quotes or escapes.',
+  'error.one-text': 'This is read as one text. A key needs a colon and a space after it.',
+  'error.invisible': 'The character {code} is invisible, and becomes part of the key or value.',
+  'error.false-space': 'The character {code} only looks like a space, and becomes part of the key or value.',
+  'error.lookalike': '"{character}" ({code}) only looks like an ASCII character, and becomes part of the key or value.',
+
+  // Parameters, as these sentences name them
+  'error-parameter.serviceName': 'name of the service',
+  'error-parameter.groupName': 'group',
+  'error-parameter.group': 'group',
+  'error-parameter.dataId': 'data id',
+  'error-parameter.namespaceName': 'name of the namespace',
+  'error-parameter.namespaceDesc': 'description',
+  'error-parameter.desc': 'description',
+  'error-parameter.appName': 'application',
+  'error-parameter.config_tags': 'tag',
+  'error-parameter.message': 'message',
+  'error-parameter.content': 'text',
+  'error-parameter.username': 'user name',
+  'error-parameter.password': 'password',
+  'error-parameter.role': 'role',
+  'error-parameter.name': 'name',
+  'error-parameter.ip': 'address',
+  'error-parameter.port': 'port',
+  'error-parameter.metadata': 'metadata',
+  'error-parameter.search': 'search',
+  'error-parameter.percent': 'percentage',
+  'error-parameter.minPercent': 'percentage',
+  'error-parameter.minInstances': 'number of instances',
+  'error-parameter.warmUpSeconds': 'time to warm up',
+  'error.bad-text': 'The text has an incomplete Unicode character.',
+  'error.too-many-rollbacks': 'Too many other rollbacks were waiting.',
 };

@@ -124,4 +124,8 @@ export default {
   copiedHere: 'Copied here',
   copiedThere: 'Copied there',
   retainedCopies: '{0} unconfirmed, dropped {1}',
+  mirrorDenied: 'The other side does not admit the mirror. Check its user, password and permissions there.',
+  mirrorUnreadable: 'The services of the other side cannot be read, so the two sides are not compared.',
+  mirrorCut: 'The mirror has no connection to the other side.',
+  serviceNotCompared: 'This service could not be compared.',
 };

@@ -56,7 +56,7 @@ export default {
   'text.no-replication':
     '{subject} hears from too few members at {address}, so its lists of ephemeral instances are incomplete or outdated. Raft works: configuration, persistent instances and accounts can be changed.',
   'advice.no-replication': 'Open {address} to the other members, and give all the same registry.distro.transport.',
-  'text.handshake-refused': '{subject} reaches no leader, and it and {members} refuse each other: {cause}',
+  'text.handshake-refused': '{subject} reaches no leader, and it and {members} refuse each other.',
   'advice.handshake-refused':
     'Give all members the same registry.cluster.secret, and certificates that the others trust.',
   'text.loading': '{subject} is starting, and loading its state.',
@@ -79,8 +79,7 @@ export default {
   'advice.paused': 'Wait some seconds. If it comes again, look for pauses of the machine or of the garbage collector.',
   'text.loop-stuck': 'The event loop of {subject} is stuck.',
   'advice.loop-stuck': 'Save a thread dump and the log, then start the member again.',
-  'text.cannot-write':
-    'Configuration, persistent instances, settings and accounts cannot be changed on {subject}: {cause}.',
+  'text.cannot-write': 'Configuration, persistent instances, settings and accounts cannot be changed on {subject}.',
   'advice.cannot-write': 'Make room on the disk, or mend it.',
   'text.disk-hangs': 'The disk of {subject} does not answer. Writes may not be stored.',
   'advice.disk-hangs':
@@ -121,7 +120,7 @@ export default {
     'Put one back into traffic, or start another. If the service is retired, stop them and delete it.',
   'text.unreachable': 'Member {subject} is unreachable. Its clients use the others.',
   'advice.unreachable': 'Start it again. If it will not come back, remove it from the cluster.',
-  'text.no-report': '{subject} did not report its problems: {cause}.',
+  'text.no-report': '{subject} does not answer, so its problems are unknown.',
   'advice.no-report': 'Check that it is running, and that the cluster ports are open in both directions.',
   'text.records-differ': 'The ephemeral instances that {subject} owns differ on another member.',
   'advice.records-differ': 'Under Cluster, compare the affected service and have it repaired.',
@@ -142,10 +141,9 @@ export default {
   'advice.certificate-ends': 'Replace its files. They are read again by themselves.',
   'text.certificate-ended': 'The certificate of {subject} ended at {endsMillis}.',
   'advice.certificate-ended': 'Replace its files. They are read again by themselves.',
-  'text.certificate-unusable':
-    '{subject} cannot use its new certificate, and keeps the old one until {endsMillis}: {cause}',
+  'text.certificate-unusable': '{subject} cannot use its new certificate, and keeps the old one until {endsMillis}.',
   'advice.certificate-unusable': 'Replace its files before it restarts: a start uses them as they are.',
-  'text.certificate-refused': '{subject} uses a certificate that callers may refuse: {cause}',
+  'text.certificate-refused': '{subject} uses a certificate that callers may refuse.',
   'advice.certificate-refused': 'Replace its files. They are read again by themselves.',
   'text.authority-ends': 'The certificate of {subject} depends on that of {authority}, which ends at {endsMillis}.',
   'advice.authority-ends': 'Renew or change that authority, and replace the files that hold its certificate.',
@@ -155,7 +153,7 @@ export default {
     '{subject} uses the text of a placeholder as a secret, which others can guess: {settings}.',
   'advice.placeholder-secret':
     'Set the variable that the placeholder names, or write the secret itself. Then restart the member.',
-  'text.backup-late': 'The scheduled backups of {subject} are not up to date: {cause}.',
+  'text.backup-late': 'The scheduled backups of {subject} are not up to date.',
   'advice.backup-late': 'Look at registry.backup.directory and its disk. The member retries every minute.',
   'text.backups-held': '{count} scheduled backups hold data that {subject} has lost, so they are not deleted.',
   'advice.backups-held': 'Restore the latest of them. If the loss is intended, delete them; the log names the files.',
@@ -257,16 +255,16 @@ export default {
   'text.list-too-large':
     'The list of {service} needs {bytes} bytes, but {subscriber} receives at most {limit}. Consumers that get no changes: {count}.',
   'advice.list-too-large': 'Register fewer instances or less metadata, or raise {settings}.',
-  'text.mirror-cut': 'The mirror has no connection to {subject}: {cause}',
+  'text.mirror-cut': 'The mirror has no connection to {subject}.',
   'advice.mirror-cut': 'Check its HTTP and gRPC ports. If it is switched off for good, remove registry.mirror.servers.',
-  'text.mirror-denied': '{subject} does not admit the mirror: {cause}',
+  'text.mirror-denied': '{subject} does not admit the mirror.',
   'advice.mirror-denied': "Check registry.mirror.username and its password, and that user's permissions there.",
-  'text.mirror-unreadable': 'The mirror works, but its report cannot read the catalog of {subject}: {cause}',
+  'text.mirror-unreadable': 'The mirror works, but its report cannot read the catalog of {subject}.',
   'advice.mirror-unreadable':
     "Let the mirror's user read every mirrored namespace there. Move nothing until the report is back.",
   'text.mirror-differs': 'The two sides do not list {service} alike: {addresses}.',
   'advice.mirror-differs': 'Open Mirror for the reason of each instance.',
-  'text.notifications-fail': 'Notifications do not reach the target {subject}: {cause}.',
+  'text.notifications-fail': 'Notifications do not reach the target {subject}.',
   'advice.notifications-fail':
     "Check the receiver, and the target's URL, format and secret. Changes wait in the history meanwhile.",
   'text.pattern-fits-name':
@@ -298,7 +296,7 @@ export default {
   'advice.pushes-off': 'Undo it with PUT /nacos/v1/ns/operator/switches?{subject}.',
   'text.checks-off': 'An operator has switched off health checks: dead instances stay healthy.',
   'advice.checks-off': 'Undo it with PUT /nacos/v1/ns/operator/switches?{subject}.',
-  'text.login-source-down': 'The login source {subject} is unavailable, so nobody can log in through it: {cause}',
+  'text.login-source-down': 'The login source {subject} is unavailable, so nobody can log in through it.',
   'advice.login-source-down':
     'Repair it before registry.access.outage-grace ends, and do not restart the applications that use it.',
   'text.ambiguous-group': 'The name {subject} gives no role, because several groups have it: {groups}',

@@ -25,7 +25,7 @@ export default {
   onlyReceived: '有监听者只是收到了此内容。其客户端不会上报是否生效，请检查应用。',
   twoWrites:
     '刷新失败的 Nacos 客户端会忽略单次写入，因此 YAML、properties、JSON 和 XML 会分两次写入来回退，最多需要 10 秒。',
-  perhapsNotHealed: '应用可能仍在使用错误的值（{0}）。',
+  perhapsNotHealed: '应用可能仍在使用错误的值。',
   healOnRemoval: '同时从运行中的 Nacos 客户端撤回其中的值（分两次写入）',
   noEntry: '该配置不存在。',
   restInEditor: '其后还有 {0} 个字符，可在编辑器中查看全文。',
@@ -83,7 +83,6 @@ export default {
   goToError: '跳转到该行',
   saveAnyway: '仍然保存',
   savingMalformed: '此内容有语法错误，应用可能无法加载。若服务器设置为拒绝格式错误的内容，则不会保存。',
-  emptyText: '配置内容不能为空。',
   editConflict: '冲突',
   changedMeanwhile: '在你编辑期间，有人修改了此配置（{0}）。请把需要的部分复制到下方你的内容中，再继续使用你的内容。',
   deletedMeanwhile: '在你编辑期间，有人删除了此配置。若继续，保存时将重新创建。',
@@ -181,7 +180,7 @@ export default {
   // Secrets
   showSecrets: '显示敏感值',
   hideSecrets: '隐藏敏感值',
-  pastedMask: '内容中含有复制来的掩码（{0}）。请点击“显示敏感值”，并替换为真实的值。',
+  'error.pasted-mask': '内容中含有复制来的掩码（{mask}）。请点击“显示敏感值”，并替换为真实的值。',
   encryption: '加密',
   'encryption.server': 'AES，已解密显示',
   'encryption.client': '由客户端加密，显示为密文',

@@ -116,4 +116,8 @@ export default {
   copiedHere: '同步到本端',
   copiedThere: '同步到对端',
   retainedCopies: '{0} 个未确认，{1}移除',
+  mirrorDenied: '对端拒绝了镜像同步的访问。请检查同步所用的用户、密码及其在对端的权限。',
+  mirrorUnreadable: '无法读取对端的服务，因此无法比对两端。',
+  mirrorCut: '镜像同步无法连接对端。',
+  serviceNotCompared: '无法比对该服务。',
 };

@@ -3,6 +3,7 @@ package io.registry.server.archive;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.codec.UntrustedText;
+import io.registry.server.core.model.Fault;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
@@ -65,10 +66,13 @@ public final class ArchiveLayout {
         String root = described.get(0);
         for (String other : described) {
             if (!other.startsWith(root)) {
-                throw invalid(
-                        "file",
-                        "exports in " + UntrustedText.sanitize(root) + " and " + UntrustedText.sanitize(other),
-                        "one export for each import");
+                throw Fault.TWO_EXPORTS.on(
+                        invalid(
+                                "file",
+                                "exports in " + UntrustedText.sanitize(root) + " and " + UntrustedText.sanitize(other),
+                                "one export for each import"),
+                        root,
+                        other);
             }
         }
         return root;
@@ -89,11 +93,13 @@ public final class ArchiveLayout {
             }
             for (String path : below) {
                 if (directory(path).equals(inner) && CONFIGURATION.matcher(path).find()) {
-                    throw invalid(
-                            inner,
-                            "has both " + UntrustedText.sanitize(path) + " and "
-                                    + UntrustedText.sanitize(deeper.get(0)),
-                            "a group with its entries, or a directory of groups");
+                    throw Fault.MIXED_DIRECTORY.on(
+                            invalid(
+                                    inner,
+                                    "has both " + UntrustedText.sanitize(path) + " and "
+                                            + UntrustedText.sanitize(deeper.get(0)),
+                                    "a group with its entries, or a directory of groups"),
+                            inner);
                 }
             }
             root = inner;

@@ -2,6 +2,7 @@ package io.registry.server.archive;
 
 import io.registry.api.error.RegistryException;
 import io.registry.server.codec.UntrustedText;
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
 import java.io.StringReader;
@@ -131,7 +132,9 @@ public enum ArchiveMetadata {
                 .forEach(line -> {
                     String[] sides = line.split("=", 2);
                     if (sides.length < 2) {
-                        throw ArchiveLayout.invalid(V1.file, UntrustedText.sanitize(line), "group.dataId.app=name");
+                        throw Fault.BAD_METADATA.on(
+                                ArchiveLayout.invalid(V1.file, UntrustedText.sanitize(line), "group.dataId.app=name"),
+                                V1.file);
                     }
                     applications.put(sides[0].strip(), sides[1].strip());
                     checkCount.accept(applications.size());
@@ -142,7 +145,9 @@ public enum ArchiveMetadata {
     /** Reads {@link #V2}: the fields of each item by {@code group/dataId}. Builds no tree, whose size the sender would choose. */
     public static Map<String, Map<String, String>> items(String text, IntConsumer checkCount) {
         if (text.lines().anyMatch(line -> line.length() > LINE_MAX)) {
-            throw ArchiveLayout.invalid(V2.file, "a line is too long", "at most " + LINE_MAX + " characters");
+            throw Fault.BAD_METADATA.on(
+                    ArchiveLayout.invalid(V2.file, "a line is too long", "at most " + LINE_MAX + " characters"),
+                    V2.file);
         }
         Map<String, Map<String, String>> items = new LinkedHashMap<>();
         try {
@@ -162,12 +167,17 @@ public enum ArchiveMetadata {
                 }
             }
         } catch (MarkedYAMLException e) {
-            throw ArchiveLayout.invalid(
-                    V2.file,
-                    "line " + (e.getProblemMark().getLine() + 1) + ": " + UntrustedText.sanitize(e.getProblem()),
-                    "YAML");
+            throw Fault.BAD_METADATA.on(
+                    ArchiveLayout.invalid(
+                            V2.file,
+                            "line " + (e.getProblemMark().getLine() + 1) + ": "
+                                    + UntrustedText.sanitize(e.getProblem()),
+                            "YAML"),
+                    V2.file);
         } catch (YAMLException | IllegalArgumentException e) {
-            throw ArchiveLayout.invalid(V2.file, UntrustedText.sanitize(String.valueOf(e.getMessage())), "YAML");
+            throw Fault.BAD_METADATA.on(
+                    ArchiveLayout.invalid(V2.file, UntrustedText.sanitize(String.valueOf(e.getMessage())), "YAML"),
+                    V2.file);
         }
         return items;
     }
@@ -187,10 +197,12 @@ public enum ArchiveMetadata {
     }
 
     private static RegistryException unexpected(Event event) {
-        return ArchiveLayout.invalid(
-                V2.file,
-                "line " + (event.getStartMark().getLine() + 1),
-                "one item of plain fields for each entry, with group and dataId");
+        return Fault.BAD_METADATA.on(
+                ArchiveLayout.invalid(
+                        V2.file,
+                        "line " + (event.getStartMark().getLine() + 1),
+                        "one item of plain fields for each entry, with group and dataId"),
+                V2.file);
     }
 
     /** The library's default limit is below the size of our own largest export. Callers bound the text. */

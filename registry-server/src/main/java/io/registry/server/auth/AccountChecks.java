@@ -1,6 +1,7 @@
 package io.registry.server.auth;
 
 import io.registry.api.error.RegistryException;
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.account.Account;
 import java.util.regex.Pattern;
 
@@ -34,7 +35,7 @@ public final class AccountChecks {
     public static void checkPermission(String resource, String action) {
         String why = PermissionPattern.of(resource, action).whyUseless();
         if (why != null) {
-            throw AccountOperator.invalid("resource: " + resource + " can match nothing: " + why);
+            throw Fault.USELESS_PERMISSION.invalid("resource: " + resource + " can match nothing: " + why, resource);
         }
     }
 

@@ -2,6 +2,7 @@ package io.registry.server.auth;
 
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.account.Account;
 import io.registry.server.core.model.account.Accounts;
 import io.registry.server.core.persistent.AccountCommand;
@@ -81,7 +82,7 @@ public final class ExternalUsers {
         AccountOperator.checkName("username", name);
         return put(name, new Account.External(source, "", List.of())).thenAccept(result -> {
             if (result == CommandResult.CONFLICT) {
-                throw AccountOperator.invalid("user '" + name + "' already exist!");
+                throw Fault.USER_EXISTS.invalid("user '" + name + "' already exist!", name);
             }
         });
     }

@@ -139,8 +139,10 @@ public final class TokenOperator {
     private static long externalExpiry(long asked, long now) {
         long latest = now + EXTERNAL_LIFE_MAX.toMillis();
         if (asked > latest) {
-            throw AccountOperator.invalid("expiry: " + Instant.ofEpochMilli(asked) + " (expected: within "
-                    + EXTERNAL_LIFE_MAX.toDays() + " days for an external user; give a pipeline a local user)");
+            throw Fault.TOKEN_TOO_LONG.invalid(
+                    "expiry: " + Instant.ofEpochMilli(asked) + " (expected: within " + EXTERNAL_LIFE_MAX.toDays()
+                            + " days for an external user; give a pipeline a local user)",
+                    EXTERNAL_LIFE_MAX.toDays());
         }
         return asked == 0 ? latest : asked;
     }
@@ -161,7 +163,7 @@ public final class TokenOperator {
     }
 
     private static RegistryException notFound(String description) {
-        return new RegistryException(
+        return Fault.NO_TOKEN.error(
                 ErrorCode.NOT_FOUND,
                 "API token: " + UntrustedText.truncate(description) + " (expected: one that is listed)");
     }

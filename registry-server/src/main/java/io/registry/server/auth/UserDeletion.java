@@ -4,6 +4,7 @@ import io.registry.api.error.RegistryException;
 import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.member.Members;
 import io.registry.server.core.member.PeerCall;
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.account.Account;
 import io.registry.server.core.model.account.Accounts;
 import io.registry.server.core.persistent.AccountCommand;
@@ -72,7 +73,7 @@ public final class UserDeletion {
     }
 
     /** Returns sentences on the access that remains. */
-    public CompletionStage<List<String>> delete(String typed) {
+    public CompletionStage<List<Fault.Note>> delete(String typed) {
         Accounts before = accounts.accounts();
         boolean prefixed = PREFIX.matcher(typed).find();
         String name = prefixed && before.user(typed) == null ? typed.toLowerCase(Locale.ROOT) : typed;
@@ -96,15 +97,16 @@ public final class UserDeletion {
             }
             // Like Nacos, the deletion of an unknown local user succeeds.
             if (prefixed || !similar.isEmpty()) {
-                throw AccountOperator.invalid(
+                throw Fault.NO_USER.invalid(
                         "username: " + UntrustedText.truncate(typed) + " (expected: the name of a user"
                                 + (similar.isEmpty()
                                         ? ", as the list of users or the audit log has it"
                                         : ", such as " + list(similar))
-                                + "); nobody was deleted");
+                                + "); nobody was deleted",
+                        typed);
             }
         }
-        List<String> notes = leftovers(before, name, similar);
+        List<Fault.Note> notes = leftovers(before, name, similar);
         // The account goes last, so that a deletion that has failed can be repeated.
         return CompletableFuture.allOf(subjects.stream()
                         .map(id -> log.propose(new AccountCommand.RevokeJwts(id, external.nowMillis()))
@@ -154,18 +156,20 @@ public final class UserDeletion {
         }
     }
 
-    private static List<String> leftovers(Accounts all, String name, Set<String> similar) {
-        List<String> notes = new ArrayList<>();
+    private static List<Fault.Note> leftovers(Accounts all, String name, Set<String> similar) {
+        List<Fault.Note> notes = new ArrayList<>();
         List<String> tokens = all.tokens().values().stream()
                 .filter(token -> token.creator().equals(name) && !token.user().equals(name))
                 .map(token -> token.name() + " of " + token.user())
                 .sorted()
                 .toList();
         if (!tokens.isEmpty()) {
-            notes.add("API tokens that they created for others remain: " + list(tokens) + ".");
+            notes.add(Fault.TOKENS_REMAIN.note(
+                    "API tokens that they created for others remain: " + list(tokens) + ".", list(tokens)));
         }
         if (!similar.isEmpty()) {
-            notes.add("Users with a similar name remain: " + list(similar) + ".");
+            notes.add(Fault.SIMILAR_USERS.note(
+                    "Users with a similar name remain: " + list(similar) + ".", list(similar)));
         }
         return notes;
     }

@@ -5,6 +5,7 @@ import static io.registry.server.http.RejectedRequest.ifMalformed;
 import io.registry.api.check.Names;
 import io.registry.api.model.ServiceKey;
 import io.registry.server.core.command.NodeLimits;
+import io.registry.server.core.model.Fault;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -31,17 +32,18 @@ final class FormatCheck {
     static void check(HttpCall call, NacosDialect dialect) {
         Params params = call.params();
         if (dialect != NacosDialect.NAMING_V1) {
-            ifMalformed(displayName(params.raw("namespaceShowName")));
-            ifMalformed(displayName(params.raw("namespaceName")));
-            ifMalformed(Names.formatNamespace(params.raw("customNamespaceId")));
-            ifMalformed(Names.formatNamespace(params.raw("namespace")));
+            ifMalformed(displayName(params.raw("namespaceShowName")), Fault.NAMESPACE_NAME);
+            ifMalformed(displayName(params.raw("namespaceName")), Fault.NAMESPACE_NAME);
+            ifMalformed(Names.formatNamespace(params.raw("customNamespaceId")), Fault.NAMESPACE_ID);
+            ifMalformed(Names.formatNamespace(params.raw("namespace")), Fault.NAMESPACE_ID);
         }
         String namespace = params.raw("namespaceId");
         if (isAboutConfiguration(call.path())) {
             // Entries have their own rules for names, and a search takes patterns.
-            ifMalformed(Names.formatNamespace(namespace == null ? null : namespace.replace("*", "")));
+            ifMalformed(
+                    Names.formatNamespace(namespace == null ? null : namespace.replace("*", "")), Fault.NAMESPACE_ID);
         } else {
-            ifMalformed(Names.formatNamespace(namespace));
+            ifMalformed(Names.formatNamespace(namespace), Fault.NAMESPACE_ID);
             service(params);
         }
         if (call.path().endsWith("/list")) {
@@ -49,11 +51,11 @@ final class FormatCheck {
             NodeLimits.checkText("clusterName", params.raw("clusterName"), Names.CLUSTERS_MAX);
             NodeLimits.checkText("app", params.raw("app"), APP_MAX);
         } else {
-            ifMalformed(Names.formatCluster(first(params, "clusterName", "cluster")));
+            ifMalformed(Names.formatCluster(first(params, "clusterName", "cluster")), Fault.CLUSTER_NAME);
         }
         clusters(params.raw("clusters"));
-        ifMalformed(Names.formatIp(params.raw("ip")));
-        ifMalformed(Names.formatPort(first(params, "port", "checkPort")));
+        ifMalformed(Names.formatIp(params.raw("ip")), Fault.HOST);
+        ifMalformed(Names.formatPort(first(params, "port", "checkPort")), Fault.PORT);
     }
 
     private static boolean isAboutConfiguration(String path) {
@@ -74,9 +76,9 @@ final class FormatCheck {
                 group = service.substring(0, separator);
                 service = service.substring(separator + ServiceKey.SEPARATOR.length());
             }
-            ifMalformed(Names.formatService(service));
+            ifMalformed(Names.formatService(service), Fault.SERVICE_NAME);
         }
-        ifMalformed(Names.formatGroup(group));
+        ifMalformed(Names.formatGroup(group), Fault.GROUP_NAME);
     }
 
     private static void clusters(@Nullable String names) {
@@ -88,7 +90,7 @@ final class FormatCheck {
         while (start <= names.length()) {
             int comma = names.indexOf(',', start);
             int end = comma < 0 ? names.length() : comma;
-            ifMalformed(Names.formatCluster(names.substring(start, end)));
+            ifMalformed(Names.formatCluster(names.substring(start, end)), Fault.CLUSTER_NAME);
             start = end + 1;
         }
     }

@@ -2,6 +2,7 @@ package io.registry.server.http;
 
 import io.registry.api.error.RegistryException;
 import io.registry.server.core.config.GrayRules;
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.config.GrayRule;
 import java.util.Map;
 import java.util.Optional;
@@ -54,7 +55,8 @@ public final class GrayParams {
                 }
                 rule = GrayRules.of(name, each.getKey(), expression);
             } catch (RegistryException e) {
-                throw new RejectedRequest(ResultBody.error(400, ResultBody.Code.GRAY_RULE, e.getMessage()));
+                throw new RejectedRequest(ResultBody.error(400, ResultBody.Code.GRAY_RULE, e.getMessage())
+                        .because(Fault.of(e)));
             }
         }
         return Optional.ofNullable(rule);

@@ -4,6 +4,7 @@ import io.registry.api.check.Names;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.codec.UntrustedText;
+import io.registry.server.core.model.Fault;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -70,7 +71,7 @@ public final class MetadataText {
     }
 
     private static Map<String, String> checked(Map<String, String> metadata) {
-        RejectedRequest.ifMalformed(Names.formatTexts(metadata));
+        RejectedRequest.ifMalformed(Names.formatTexts(metadata), Fault.BAD_TEXT);
         return metadata;
     }
 

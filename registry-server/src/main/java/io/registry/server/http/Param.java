@@ -3,6 +3,7 @@ package io.registry.server.http;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.proto.json.TruthWords;
+import io.registry.server.core.model.Fault;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Function;
@@ -21,6 +22,8 @@ public sealed class Param<T> implements Input {
 
     /** The same as for a string over gRPC. Most parameters have a far lower limit of their own. */
     public static final int LENGTH_MAX = 64 * 1024;
+
+    private static final String WHOLE = "a whole number";
 
     private enum Blanks {
         ABSENT,
@@ -55,11 +58,11 @@ public sealed class Param<T> implements Input {
     }
 
     public static Param<Integer> integer(String name, String description) {
-        return of(name, description, Integer.class, number(name, Integer::valueOf, "a whole number"));
+        return of(name, description, Integer.class, number(name, Integer::valueOf, WHOLE));
     }
 
     public static Param<Long> longInteger(String name, String description) {
-        return of(name, description, Long.class, number(name, Long::valueOf, "a whole number"));
+        return of(name, description, Long.class, number(name, Long::valueOf, WHOLE));
     }
 
     /** A count or a time. */
@@ -104,7 +107,8 @@ public sealed class Param<T> implements Input {
             try {
                 return parser.apply(text);
             } catch (NumberFormatException e) {
-                throw Params.refusal(name, text, expected);
+                RegistryException refusal = Params.refusal(name, text, expected);
+                throw expected.equals(WHOLE) ? Fault.WHOLE_NUMBER.on(refusal, name) : refusal;
             }
         };
     }
@@ -263,8 +267,8 @@ public sealed class Param<T> implements Input {
 
         T absent(Dialect dialect) {
             if (otherwise == null) {
-                throw new RegistryException(
-                        ErrorCode.MISSING_PARAMETER, missing == null ? dialect.missing(this) : missing);
+                throw Fault.REQUIRED.error(
+                        ErrorCode.MISSING_PARAMETER, missing == null ? dialect.missing(this) : missing, name());
             }
             return otherwise;
         }

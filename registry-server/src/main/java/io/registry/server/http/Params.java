@@ -3,6 +3,7 @@ package io.registry.server.http;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.codec.UntrustedText;
+import io.registry.server.core.model.Fault;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -130,10 +131,11 @@ public final class Params {
 
     /** Returns the error for an invalid value, which names the parameter, the value and the rule. */
     public static RegistryException refusal(String name, String value, String expected) {
-        return new RegistryException(
-                ErrorCode.INVALID_PARAMETER,
+        return Fault.BAD_VALUE.invalid(
                 "Parameter '" + UntrustedText.truncate(name) + "': " + UntrustedText.truncate(value) + " (expected: "
-                        + expected + ")");
+                        + expected + ")",
+                name,
+                value);
     }
 
     /** Returns the first value of a parameter as it was sent, or null if it is absent. */

@@ -1,5 +1,6 @@
 package io.registry.server.http;
 
+import io.registry.server.core.model.Fault;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,9 +19,9 @@ public final class RejectedRequest extends RuntimeException {
     }
 
     /** Rejects the request if one of the format checks of {@link io.registry.api.check.Names} has returned a message. */
-    public static void ifMalformed(@Nullable String message) {
+    public static void ifMalformed(@Nullable String message, Fault rule) {
         if (message != null) {
-            throw new RejectedRequest(Response.malformed(message));
+            throw new RejectedRequest(Response.malformed(message).because(rule.with()));
         }
     }
 

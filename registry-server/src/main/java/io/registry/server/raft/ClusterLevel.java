@@ -1,8 +1,8 @@
 package io.registry.server.raft;
 
 import io.registry.api.error.ErrorCode;
-import io.registry.api.error.RegistryException;
 import io.registry.server.core.member.ClusterMember;
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.persistent.CommandCodec;
 import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.FeatureLevel;
@@ -90,7 +90,7 @@ final class ClusterLevel {
     CompletionStage<@Nullable Void> require(int level) {
         return initialize().thenRun(() -> {
             if (committed() < level) {
-                throw new RegistryException(
+                throw Fault.NOT_FINALIZED.error(
                         ErrorCode.NOT_READY,
                         "this change needs feature level " + level + ", and the cluster has level " + committed()
                                 + " (expected: a finalized upgrade; upgrade all members, then run"

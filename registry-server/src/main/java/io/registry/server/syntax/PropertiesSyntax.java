@@ -1,5 +1,6 @@
 package io.registry.server.syntax;
 
+import io.registry.server.core.model.Fault;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Properties;
@@ -27,7 +28,10 @@ final class PropertiesSyntax {
             return null;
         } catch (IllegalArgumentException e) {
             return SyntaxError.at(
-                    text, malformedEscape(text), "\\u needs four hexadecimal digits; write \\\\ for a backslash");
+                    text,
+                    malformedEscape(text),
+                    "\\u needs four hexadecimal digits; write \\\\ for a backslash",
+                    Fault.BAD_ESCAPE.with());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

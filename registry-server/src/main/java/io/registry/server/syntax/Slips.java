@@ -1,5 +1,6 @@
 package io.registry.server.syntax;
 
+import io.registry.server.core.model.Fault;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -74,7 +75,10 @@ final class Slips {
         Matcher pair = UNSEPARATED.matcher(text).region(start, end);
         if (pair.lookingAt()) {
             find(IN_KEY, pair.start(1), Math.min(pair.end() + 1, end));
-            add(pair.start(1), "this is read as one text; a key needs a colon and a space after it");
+            add(
+                    pair.start(1),
+                    "this is read as one text; a key needs a colon and a space after it",
+                    Fault.ONE_TEXT.with());
         }
     }
 
@@ -93,18 +97,18 @@ final class Slips {
         Matcher found = pattern.matcher(text).region(start, end);
         if (isWanted(start) && found.find()) {
             int character = text.codePointAt(found.start());
-            String effect = switch (Character.getType(character)) {
-                case Character.FORMAT -> "is invisible";
-                case Character.SPACE_SEPARATOR -> "only looks like a space";
-                default -> "only looks like an ASCII character";
+            String code = "U+%04X".formatted(character);
+            Fault.Note effect = switch (Character.getType(character)) {
+                case Character.FORMAT -> Fault.INVISIBLE.note("is invisible", code);
+                case Character.SPACE_SEPARATOR -> Fault.FALSE_SPACE.note("only looks like a space", code);
+                default ->
+                    Fault.LOOKALIKE.note("only looks like an ASCII character", Character.toString(character), code);
             };
+            String name = String.valueOf(Character.getName(character)).toLowerCase(Locale.ROOT);
             add(
                     found.start(),
-                    "U+%04X (%s) %s, and becomes part of the key or value"
-                            .formatted(
-                                    character,
-                                    String.valueOf(Character.getName(character)).toLowerCase(Locale.ROOT),
-                                    effect));
+                    code + " (" + name + ") " + effect.text() + ", and becomes part of the key or value",
+                    effect.fault());
         }
     }
 
@@ -112,9 +116,9 @@ final class Slips {
         return index >= warnedUntil && warnings.size() < WARNINGS_MAX;
     }
 
-    private void add(int index, String message) {
+    private void add(int index, String message, String fault) {
         if (isWanted(index)) {
-            warnings.add(SyntaxError.at(text, index, message));
+            warnings.add(SyntaxError.at(text, index, message, fault));
             warnedUntil = index;
             while (warnedUntil < text.length() && "\r\n".indexOf(text.charAt(warnedUntil)) < 0) {
                 warnedUntil++;

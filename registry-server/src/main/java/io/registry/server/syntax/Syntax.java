@@ -3,6 +3,7 @@ package io.registry.server.syntax;
 import io.registry.api.error.RegistryException;
 import io.registry.api.text.SavedText;
 import io.registry.server.core.config.ConfigOperator;
+import io.registry.server.core.model.Fault;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.LongSupplier;
@@ -56,7 +57,10 @@ public enum Syntax {
         if (error != null && Secrets.precede(body, error)) {
             // Parsers quote what they have stumbled over.
             error = new SyntaxError(
-                    error.line(), error.column(), "malformed at or after a secret, which may need quotes or escapes");
+                    error.line(),
+                    error.column(),
+                    "malformed at or after a secret, which may need quotes or escapes",
+                    Fault.NEAR_SECRET.with());
         }
         return new SyntaxReport(error, error == null ? slips.warnings() : List.of());
     }

@@ -2,8 +2,8 @@ package io.registry.server.syntax;
 
 import io.registry.server.codec.UntrustedText;
 
-/** Where a text is malformed or suspect, and how. Lines and columns count from 1; the message is one short line. */
-public record SyntaxError(int line, int column, String message) {
+/** Where a text is malformed or suspect, and how. Lines and columns count from 1; the message is one short line. For the fault see {@link io.registry.server.core.model.Fault}. */
+public record SyntaxError(int line, int column, String message, String fault) {
     /** Parsers quote the text, whose words can have any length. */
     private static final int MESSAGE_MAX = 240;
 
@@ -17,7 +17,7 @@ public record SyntaxError(int line, int column, String message) {
     }
 
     /** Returns an error at an index of the text. */
-    static SyntaxError at(String text, int index, String message) {
+    static SyntaxError at(String text, int index, String message, String fault) {
         int line = 1;
         int lineStart = 0;
         for (int i = 0; i < index; i++) {
@@ -26,6 +26,6 @@ public record SyntaxError(int line, int column, String message) {
                 lineStart = i + 1;
             }
         }
-        return new SyntaxError(line, text.codePointCount(lineStart, index) + 1, message);
+        return new SyntaxError(line, text.codePointCount(lineStart, index) + 1, message, fault);
     }
 }

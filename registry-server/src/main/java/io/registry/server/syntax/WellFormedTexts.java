@@ -1,8 +1,8 @@
 package io.registry.server.syntax;
 
 import io.registry.api.error.ErrorCode;
-import io.registry.api.error.RegistryException;
 import io.registry.server.core.config.ConfigOperator;
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.config.ConfigKey;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -51,9 +51,10 @@ public final class WellFormedTexts implements ConfigOperator.TextCheck {
         }
         SyntaxError error = checks.check(syntax, text).error();
         if (error != null) {
-            throw new RegistryException(
+            throw Fault.restore(
                     ErrorCode.INVALID_PARAMETER,
-                    "content: " + error.describe() + " (expected: well-formed " + syntax.type() + ")");
+                    "content: " + error.describe() + " (expected: well-formed " + syntax.type() + ")",
+                    Fault.MALFORMED.with(error.line(), error.column()) + " " + error.fault());
         }
     }
 

@@ -1,5 +1,6 @@
 package io.registry.server.syntax;
 
+import io.registry.server.core.model.Fault;
 import java.io.FilterReader;
 import java.io.IOException;
 import java.io.Reader;
@@ -44,10 +45,12 @@ final class XmlSyntax extends DefaultHandler2 {
         } catch (SAXException e) {
             String message = String.valueOf(e.getMessage()).replaceFirst("^JAXP\\d+: ", "");
             return e instanceof SAXParseException at && at.getLineNumber() > 0
-                    ? new SyntaxError(at.getLineNumber(), Math.max(1, at.getColumnNumber()), message)
-                    : SyntaxError.at(text, text.length(), message);
+                    ? new SyntaxError(
+                            at.getLineNumber(), Math.max(1, at.getColumnNumber()), message, Fault.BAD_SYNTAX.with())
+                    : SyntaxError.at(text, text.length(), message, Fault.BAD_SYNTAX.with());
         } catch (IOException e) {
-            return SyntaxError.at(text, text.length(), "the text ends before its root element");
+            return SyntaxError.at(
+                    text, text.length(), "the text ends before its root element", Fault.ENDS_EARLY.with());
         }
     }
 

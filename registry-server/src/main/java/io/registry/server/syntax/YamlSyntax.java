@@ -1,5 +1,6 @@
 package io.registry.server.syntax;
 
+import io.registry.server.core.model.Fault;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
@@ -7,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.composer.Composer;
 import org.yaml.snakeyaml.constructor.AbstractConstruct;
+import org.yaml.snakeyaml.constructor.DuplicateKeyException;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
 import org.yaml.snakeyaml.error.Mark;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
@@ -80,16 +82,21 @@ final class YamlSyntax extends SafeConstructor {
             String context = e.getContext() == null || start == null
                     ? ""
                     : " (" + e.getContext() + " from line " + (start.getLine() + 1) + ")";
-            return error(e.getProblemMark() == null ? reader.getMark() : e.getProblemMark(), e.getProblem() + context);
+            return error(
+                    e.getProblemMark() == null ? reader.getMark() : e.getProblemMark(),
+                    e.getProblem() + context,
+                    fault(e));
         } catch (ReaderException e) {
+            String code = "U+%04X".formatted(e.getCodePoint());
             return SyntaxError.at(
                     text,
                     firstUnprintable(text),
-                    String.format("the character U+%04X is not allowed", e.getCodePoint()));
+                    "the character " + code + " is not allowed",
+                    Fault.BAD_CHARACTER.with(code));
         } catch (YAMLException e) {
-            return error(events.position(), String.valueOf(e.getMessage()));
+            return error(events.position(), String.valueOf(e.getMessage()), Fault.BAD_SYNTAX.with());
         } catch (IllegalArgumentException e) {
-            return error(reader.getMark(), "malformed escape or number");
+            return error(reader.getMark(), "malformed escape or number", Fault.BAD_SYNTAX.with());
         }
     }
 
@@ -102,8 +109,27 @@ final class YamlSyntax extends SafeConstructor {
         return index;
     }
 
-    private static SyntaxError error(Mark mark, String message) {
-        return new SyntaxError(mark.getLine() + 1, mark.getColumn() + 1, message);
+    /** The library tells the usual mistakes apart only by its words. */
+    private static String fault(MarkedYAMLException e) {
+        String problem = String.valueOf(e.getProblem());
+        int line = e.getContextMark() == null ? 0 : e.getContextMark().getLine() + 1;
+        if (problem.startsWith("could not find expected ':'")) {
+            return Fault.YAML_COLON.with(line);
+        }
+        if ("while scanning a quoted scalar".equals(e.getContext())) {
+            return Fault.YAML_OPEN_QUOTE.with(line);
+        }
+        if (problem.contains("cannot start any token")) {
+            return (problem.contains("\\t(TAB)") ? Fault.YAML_TAB : Fault.YAML_QUOTES).with();
+        }
+        if (problem.endsWith("not allowed here") || problem.startsWith("expected <block end>")) {
+            return Fault.YAML_INDENTATION.with();
+        }
+        return (e instanceof DuplicateKeyException ? Fault.DUPLICATE_KEY : Fault.BAD_SYNTAX).with();
+    }
+
+    private static SyntaxError error(Mark mark, String message, String fault) {
+        return new SyntaxError(mark.getLine() + 1, mark.getColumn() + 1, message, fault);
     }
 
     @Override

@@ -282,7 +282,7 @@ class EditorIT extends BrowserSuite {
         edit("slip.yaml", "shop:\n");
         press("Control+End");
         page.keyboard().insertText("\u00A0\u00A0limit: 60");
-        tab.sees("Check line 2, column 1: U+00A0").click("Go to the line").checkAccessibility("slip");
+        tab.sees("Check line 2, column 1: The character U+00A0 only looks like a space").click("Go to the line").checkAccessibility("slip");
 
         tab.click("Save");
 

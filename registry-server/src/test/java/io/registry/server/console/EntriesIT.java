@@ -108,7 +108,7 @@ class EntriesIT extends BrowserSuite {
         page.getByText("中文").click();
         try {
             upload(tab, new byte[100]);
-            tab.sees("文件：不完整，或不是 zip 格式（应为：zip 压缩包");
+            tab.sees("该文件不是 zip 压缩包，或文件不完整。");
             upload(tab, Entries.zip("G/a b", "x"));
             tab.sees("dataId 含有非法字符：a b");
         } finally {
@@ -193,7 +193,7 @@ class EntriesIT extends BrowserSuite {
             append("edit?" + key, "0");
             tab.click("Release to some first");
             page.getByPlaceholder("10.1.0.7").fill("127.0.9");
-            tab.sees("expected: IP addresses");
+            tab.sees("is no address. Write IP addresses");
             page.getByPlaceholder("10.1.0.7").clear();
             tab.click("near 127.0.9.1").sees("1 of 2 listeners would get").checkAccessibility("gray-start");
             tab.confirm().seesRow("near", "canary").seesRow("far", "Base text");

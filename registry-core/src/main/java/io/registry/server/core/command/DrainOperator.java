@@ -8,6 +8,7 @@ import io.registry.api.model.ServiceKey;
 import io.registry.distro.port.DistroClock;
 import io.registry.server.core.client.EurekaMark;
 import io.registry.server.core.model.Dubbo;
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.naming.Drain;
 import io.registry.server.core.model.naming.InstanceOverride;
 import io.registry.server.core.persistent.CommandResult;
@@ -210,7 +211,7 @@ public final class DrainOperator {
                 new Drain(id, List.copyOf(addresses), resolved.expiresAtMillis(), resolved.network(), resolved.zone());
         int added = size(drain);
         if (added == 0) {
-            throw new RegistryException(
+            throw Fault.NO_CLIENT.error(
                     ErrorCode.INSTANCE_NOT_FOUND,
                     drain.id() + " publishes nothing (expected: the clientId of a publisher, or an ip)");
         }

@@ -4,6 +4,7 @@ import io.registry.api.check.Names;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.api.model.ServiceKey;
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.naming.Namespace;
@@ -115,7 +116,8 @@ public final class NamespaceOperator {
 
     private void checkRoom() {
         if (store.state().namespaces().size() >= NAMESPACES_MAX) {
-            throw new RegistryException(ErrorCode.OVER_LIMIT, "namespaces: " + NAMESPACES_MAX + " (expected: fewer)");
+            throw Fault.TOO_MANY.error(
+                    ErrorCode.OVER_LIMIT, "namespaces: " + NAMESPACES_MAX + " (expected: fewer)", NAMESPACES_MAX);
         }
     }
 
@@ -195,9 +197,10 @@ public final class NamespaceOperator {
 
     private static void checkNone(String id, int count, String one, String many) {
         if (count > 0) {
-            throw new RegistryException(
+            throw Fault.NAMESPACE_NOT_EMPTY.error(
                     ErrorCode.NAMESPACE_IN_USE,
-                    "namespace " + id + " has " + count + " " + (count == 1 ? one : many) + " (expected: none)");
+                    "namespace " + id + " has " + count + " " + (count == 1 ? one : many) + " (expected: none)",
+                    id);
         }
     }
 
@@ -217,9 +220,10 @@ public final class NamespaceOperator {
         NodeLimits.checkText("namespaceName", namespace.name(), DESCRIPTION_MAX);
         int length = namespace.description().length();
         if (length > DESCRIPTION_MAX) {
-            throw new RegistryException(
-                    ErrorCode.INVALID_PARAMETER,
-                    "Parameter 'namespaceDesc': " + length + " characters (expected: at most " + DESCRIPTION_MAX + ")");
+            throw Fault.TOO_LONG.invalid(
+                    "Parameter 'namespaceDesc': " + length + " characters (expected: at most " + DESCRIPTION_MAX + ")",
+                    "namespaceDesc",
+                    DESCRIPTION_MAX);
         }
     }
 }

@@ -5,6 +5,7 @@ import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.core.client.HolderId;
 import io.registry.server.core.client.Reserve;
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.service.ServiceManager;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -23,11 +24,12 @@ public record NodeLimits(int services, int instances, long instanceBytes, int ba
         Names.checkTexts(given);
         long length = Names.metadataLength(given);
         if (length > metadata) {
-            throw new RegistryException(
-                    ErrorCode.INVALID_PARAMETER,
+            throw Fault.TOO_LONG.invalid(
                     "Param 'Metadata' is illegal, the param length should not exceed " + metadata + ". (current: "
                             + length
-                            + " characters in all keys and values; the server's setting is registry.limits.metadata)");
+                            + " characters in all keys and values; the server's setting is registry.limits.metadata)",
+                    "metadata",
+                    metadata);
         }
     }
 
@@ -38,12 +40,11 @@ public record NodeLimits(int services, int instances, long instanceBytes, int ba
      */
     public static void checkText(String name, @Nullable String value, int max) {
         if (value != null && value.length() > max) {
-            throw new RegistryException(
-                    ErrorCode.INVALID_PARAMETER,
-                    name + ": " + value.length() + " characters (expected: at most " + max + ")");
+            throw Fault.TOO_LONG.invalid(
+                    name + ": " + value.length() + " characters (expected: at most " + max + ")", name, max);
         }
         if (value != null && !Names.isText(value)) {
-            throw new RegistryException(ErrorCode.INVALID_PARAMETER, name + ": half a surrogate pair (expected: text)");
+            throw Fault.BAD_TEXT.invalid(name + ": half a surrogate pair (expected: text)");
         }
     }
 

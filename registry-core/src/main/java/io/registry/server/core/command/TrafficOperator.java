@@ -5,6 +5,7 @@ import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.api.model.ServiceKey;
 import io.registry.server.codec.UntrustedText;
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.naming.Traffic;
 import io.registry.server.core.model.naming.TrafficRule;
 import io.registry.server.core.model.naming.Zone;
@@ -64,22 +65,28 @@ public final class TrafficOperator {
             Zones taken = new Zones(others.values());
             for (String network : zone.networks()) {
                 String owner = taken.owner(network);
-                check(owner == null, "networks", network, "a network that zone " + owner + " does not have");
+                if (owner != null) {
+                    throw Fault.NETWORK_TAKEN.on(
+                            refusal("networks", network, "a network that zone " + owner + " does not have"),
+                            network,
+                            owner);
+                }
             }
             return log.propose(new TrafficCommand.PutZone(zone)).thenAccept(result -> {});
         });
     }
 
     public static void checkZoneName(String parameter, String name) {
-        check(
-                ZONE_NAME.matcher(name).matches(),
-                parameter,
-                name,
-                "1 to 64 letters, digits and . _ : -, the first a letter or digit");
+        if (!ZONE_NAME.matcher(name).matches()) {
+            throw Fault.ZONE_NAME.on(
+                    refusal(parameter, name, "1 to 64 letters, digits and . _ : -, the first a letter or digit"));
+        }
     }
 
     public static void checkNetwork(String parameter, String network) {
-        check(network.length() <= Names.IP_MAX && IpNetworks.isNetwork(network), parameter, network, NETWORK);
+        if (network.length() > Names.IP_MAX || !IpNetworks.isNetwork(network)) {
+            throw Fault.NETWORK.on(refusal(parameter, network, NETWORK), network);
+        }
     }
 
     /** Removes a zone, and returns whether it existed. */
@@ -121,13 +128,16 @@ public final class TrafficOperator {
 
     private static void checkRoom(String what, int others, int max) {
         if (others >= max) {
-            throw new RegistryException(
-                    ErrorCode.OVER_LIMIT, what + ": " + others + " (expected: fewer than " + max + " to add one)");
+            throw Fault.TOO_MANY.error(
+                    ErrorCode.OVER_LIMIT, what + ": " + others + " (expected: fewer than " + max + " to add one)", max);
         }
     }
 
     private static void checkRange(String parameter, int value, int min, int max) {
-        check(value >= min && value <= max, parameter, Integer.toString(value), min + ".." + max);
+        if (value < min || value > max) {
+            throw Fault.OUT_OF_RANGE.on(
+                    refusal(parameter, Integer.toString(value), min + ".." + max), parameter, min, max);
+        }
     }
 
     static void check(boolean valid, String parameter, String value, String expected) {

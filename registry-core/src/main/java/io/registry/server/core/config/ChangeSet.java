@@ -2,6 +2,7 @@ package io.registry.server.core.config;
 
 import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.config.ConfigOperator.Draft;
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigVersion;
 import java.util.HashSet;
@@ -24,7 +25,8 @@ public record ChangeSet(List<Item> items, String message) {
 
     public ChangeSet {
         if (items.isEmpty() || items.size() > ENTRIES_MAX) {
-            throw Drafts.invalid("entries", Integer.toString(items.size()), "1 to " + ENTRIES_MAX);
+            throw Fault.TOO_MUCH_AT_ONCE.on(
+                    Drafts.invalid("entries", Integer.toString(items.size()), "1 to " + ENTRIES_MAX));
         }
         Set<ConfigKey> keys = new HashSet<>();
         for (Item item : items) {
@@ -88,7 +90,8 @@ public record ChangeSet(List<Item> items, String message) {
             ConfigKey key,
             Action action,
             @Nullable String md5,
-            @Nullable String error) {
+            @Nullable String error,
+            String fault) {
 
         public boolean changes() {
             return error == null && action != Action.UNCHANGED;

@@ -8,6 +8,7 @@ import io.registry.server.core.config.ChangeSet.Item;
 import io.registry.server.core.config.ChangeSet.Outcome;
 import io.registry.server.core.config.ChangeSet.Result;
 import io.registry.server.core.event.Origin;
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.config.ChangeSetMark;
 import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
@@ -25,7 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -78,16 +79,16 @@ public final class ChangeSets {
 
     /** Like the other form, for a caller that may change all entries. */
     public Checked check(Origin origin, ChangeSet set) {
-        return check(origin, set, key -> null);
+        return check(origin, set, key -> {});
     }
 
     /**
      * Judges each item, and writes nothing. Call it after {@link ConfigOperator#catchUp}.
      *
-     * @param denial says why the caller may not have an entry in the set; null if it may
+     * @param denial throws {@code FORBIDDEN} if the caller may not have an entry in the set
      * @throws RegistryException for a fault of the whole set, such as too many bytes or new entries
      */
-    public Checked check(Origin origin, ChangeSet set, Function<ConfigKey, @Nullable String> denial) {
+    public Checked check(Origin origin, ChangeSet set, Consumer<ConfigKey> denial) {
         PersistentState state = store.state();
         WriteContext context = configuration.history().context(origin, set.message());
         List<ConfigStep> steps = new ArrayList<>();
@@ -96,15 +97,12 @@ public final class ChangeSets {
             ConfigKey key = item.key();
             try {
                 ConfigNames.key(key.namespace(), key.group(), key.dataId());
-                String denied = denial.apply(key);
-                if (denied != null) {
-                    throw new RegistryException(ErrorCode.FORBIDDEN, denied);
-                }
+                denial.accept(key);
                 ConfigStep step = step(item, state);
                 steps.add(step);
                 outcomes.add(outcome(key, state, step.content(state, context)));
             } catch (RegistryException e) {
-                outcomes.add(new Outcome(key, fault(key, e), null, e.getMessage()));
+                outcomes.add(new Outcome(key, fault(key, e), null, e.getMessage(), Fault.of(e)));
             }
         }
         checkBytes(steps);
@@ -136,18 +134,18 @@ public final class ChangeSets {
                     "expectedMd5", UntrustedText.sanitize(md5), "32 lower-case hexadecimal digits, or empty for none");
         }
         String found = present == null ? "absent" : md5.isEmpty() ? "exists" : "has another text";
-        throw new RegistryException(
+        throw Fault.CONFLICT.error(
                 ErrorCode.ILLEGAL_STATE, found + " (expected: " + (md5.isEmpty() ? "absent" : "the MD5 " + md5) + ")");
     }
 
     private static Outcome outcome(ConfigKey key, PersistentState state, @Nullable ConfigEntry after) {
         if (after == null) {
-            return new Outcome(key, state.texts(key).isAbsent() ? Action.UNCHANGED : Action.DELETED, null, null);
+            return new Outcome(key, state.texts(key).isAbsent() ? Action.UNCHANGED : Action.DELETED, null, null, "");
         }
         ConfigEntry before = state.configuration().get(key);
         Action action =
                 before == null ? Action.CREATED : after.hasContentOf(before) ? Action.UNCHANGED : Action.UPDATED;
-        return new Outcome(key, action, after.md5(), null);
+        return new Outcome(key, action, after.md5(), null, "");
     }
 
     /** Throws if the error may be the server's, as when it has no time to check the text. */
@@ -156,7 +154,7 @@ public final class ChangeSets {
             case FORBIDDEN -> Action.DENIED;
             case INVALID_PARAMETER, MISSING_PARAMETER -> Action.INVALID;
             case ILLEGAL_STATE -> Action.CONFLICT;
-            default -> throw new RegistryException(e.code(), key + ": " + e.getMessage());
+            default -> throw Fault.at(key.toString(), e, key + ": " + e.getMessage());
         };
     }
 
@@ -166,8 +164,10 @@ public final class ChangeSets {
                 .mapToLong(edit -> edit.text().getBytes(StandardCharsets.UTF_8).length)
                 .sum();
         if (steps.size() > 1 && bytes > ChangeSet.BYTES_MAX) {
-            throw Drafts.invalid(
-                    "entries", "texts of " + bytes + " bytes", "at most " + ChangeSet.BYTES_MAX + " in one change set");
+            throw Fault.TOO_MUCH_AT_ONCE.on(Drafts.invalid(
+                    "entries",
+                    "texts of " + bytes + " bytes",
+                    "at most " + ChangeSet.BYTES_MAX + " in one change set"));
         }
     }
 
@@ -217,7 +217,7 @@ public final class ChangeSets {
             if (traceless || !steps.get(i).fits(state)) {
                 String error = (traceless ? "may have been " : "")
                         + "changed by another write during this call (expected: no change)";
-                outcomes.set(i, new Outcome(steps.get(i).key(), Action.CONFLICT, null, error));
+                outcomes.set(i, new Outcome(steps.get(i).key(), Action.CONFLICT, null, error, Fault.CONFLICT.with()));
             }
         }
         return new Result(null, outcomes);

@@ -3,6 +3,7 @@ package io.registry.server.core.config;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.codec.UntrustedText;
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.config.ConfigKey;
 
 /** Validates configuration keys. Error messages start with the text that Nacos clients know. */
@@ -19,13 +20,14 @@ public final class ConfigNames {
 
     /** Throws {@link RegistryException} if a name is missing or invalid. */
     public static ConfigKey key(String namespace, String group, String dataId) {
-        check("dataId", dataId, "-_:.", DATA_ID_MAX, "letters, digits, -, _, : and .");
-        check("group", group, "-_:.", GROUP_MAX, "letters, digits, -, _, : and .");
+        check(Fault.DATA_ID, "dataId", dataId, "-_:.", DATA_ID_MAX, "letters, digits, -, _, : and .");
+        check(Fault.GROUP_NAME, "group", group, "-_:.", GROUP_MAX, "letters, digits, -, _, : and .");
         ConfigKey key = new ConfigKey(namespace(namespace), group, dataId);
         if (dataId.isEmpty() || group.isEmpty()) {
-            throw new RegistryException(
+            throw Fault.REQUIRED.error(
                     ErrorCode.MISSING_PARAMETER,
-                    (dataId.isEmpty() ? "dataId" : "group") + ": missing (expected: the name of an entry)");
+                    (dataId.isEmpty() ? "dataId" : "group") + ": missing (expected: the name of an entry)",
+                    dataId.isEmpty() ? "dataId" : "group");
         }
         return key;
     }
@@ -37,24 +39,24 @@ public final class ConfigNames {
 
     /** Like the other form, for a parameter of another name. */
     public static String namespace(String parameter, String namespace) {
-        check(parameter, namespace, "-_", NAMESPACE_MAX, "letters, digits, - and _");
+        check(Fault.NAMESPACE_ID, parameter, namespace, "-_", NAMESPACE_MAX, "letters, digits, - and _");
         return namespace;
     }
 
-    private static void check(String name, String value, String signs, int max, String rule) {
+    private static void check(Fault kind, String name, String value, String signs, int max, String rule) {
         if (value.length() > max) {
-            throw illegal(name, "the param length should not exceed " + max + ". It has " + value.length() + ".");
+            throw illegal(kind, name, "the param length should not exceed " + max + ". It has " + value.length() + ".");
         }
         for (int i = 0; i < value.length(); i++) {
             char c = value.charAt(i);
             if (!(c < 128 && Character.isLetterOrDigit(c)) && signs.indexOf(c) < 0) {
                 String shown = UntrustedText.truncate(value, SHOWN_MAX) + " (expected: " + rule + ")";
-                throw illegal(name, "illegal characters should not appear in the param. It is " + shown);
+                throw illegal(kind, name, "illegal characters should not appear in the param. It is " + shown);
             }
         }
     }
 
-    private static RegistryException illegal(String name, String why) {
-        return new RegistryException(ErrorCode.INVALID_PARAMETER, "Param '" + name + "' is illegal, " + why);
+    private static RegistryException illegal(Fault kind, String name, String why) {
+        return kind.invalid("Param '" + name + "' is illegal, " + why);
     }
 }

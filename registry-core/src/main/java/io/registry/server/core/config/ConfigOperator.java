@@ -4,6 +4,7 @@ import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.event.Origin;
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.config.ConfigEdit;
 import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
@@ -107,10 +108,11 @@ public final class ConfigOperator {
 
         void checkRoom(int present, int more) {
             if (more > 0 && present + more > entries) {
-                throw new RegistryException(
+                throw Fault.ENTRIES_FULL.error(
                         ErrorCode.OVER_LIMIT,
                         "configuration entries: " + present + " and " + more + " more (expected: at most " + entries
-                                + ")");
+                                + ")",
+                        entries);
             }
         }
     }
@@ -369,8 +371,7 @@ public final class ConfigOperator {
                         key, Drafts.description(description), Drafts.tags(tags), history.context(origin, message)))
                 .thenAccept(result -> {
                     if (result == CommandResult.ABSENT) {
-                        throw new RegistryException(
-                                ErrorCode.NOT_FOUND, key + ": absent (expected: an existing entry)");
+                        throw Fault.NO_ENTRY.error(ErrorCode.NOT_FOUND, key + ": absent (expected: an existing entry)");
                     }
                 });
     }
@@ -395,7 +396,7 @@ public final class ConfigOperator {
                 .toList();
         return imported.create(key, edit, past, history.context(origin)).thenAccept(result -> {
             if (result == CommandResult.CONFLICT) {
-                throw new RegistryException(ErrorCode.ILLEGAL_STATE, key + ": exists (expected: a new entry)");
+                throw Fault.CONFLICT.error(ErrorCode.ILLEGAL_STATE, key + ": exists (expected: a new entry)");
             }
         });
     }
@@ -407,7 +408,7 @@ public final class ConfigOperator {
 
     static void checkNoConflict(CommandResult result) {
         if (result == CommandResult.CONFLICT) {
-            throw new RegistryException(ErrorCode.ILLEGAL_STATE, CAS_FAILED);
+            throw Fault.CONFLICT.error(ErrorCode.ILLEGAL_STATE, CAS_FAILED);
         }
     }
 

@@ -5,6 +5,7 @@ import io.registry.api.check.Names;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.codec.UntrustedText;
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.config.ConfigEdit;
 import io.registry.server.core.persistent.PersistentStore;
 import java.nio.charset.StandardCharsets;
@@ -41,11 +42,11 @@ record Drafts(PersistentStore store, int textBytesMax) {
     ConfigEdit edit(ConfigOperator.Draft draft, String defaultApplication) {
         String text = draft.text();
         if (text == null || text.isBlank()) {
-            throw invalid(
-                    "content is blank ", text != null && text.length() > ADDITION_MAX ? "..." : text, "some text");
+            throw Fault.EMPTY_TEXT.on(invalid(
+                    "content is blank ", text != null && text.length() > ADDITION_MAX ? "..." : text, "some text"));
         }
         if (!Names.isText(text)) {
-            throw invalid("content", "half a surrogate pair", "text");
+            throw Fault.BAD_TEXT.on(invalid("content", "half a surrogate pair", "text"));
         }
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         checkSize(bytes);
@@ -64,15 +65,19 @@ record Drafts(PersistentStore store, int textBytesMax) {
 
     private void checkSize(byte[] text) {
         if (text.length > textBytesMax) {
-            throw invalid("content", text.length + " bytes", "at most " + textBytesMax);
+            throw Fault.TEXT_TOO_LARGE.on(
+                    invalid("content", text.length + " bytes", "at most " + textBytesMax), text.length, textBytesMax);
         }
         // An escape has at most six bytes.
         long json = 6L * text.length > JSON_BYTES_MAX ? jsonBytes(text) : 0;
         if (json > JSON_BYTES_MAX) {
-            throw invalid(
-                    "content",
-                    json + " bytes as a JSON string",
-                    "at most " + JSON_BYTES_MAX + ", which gRPC clients can receive");
+            throw Fault.TEXT_TOO_LARGE.on(
+                    invalid(
+                            "content",
+                            json + " bytes as a JSON string",
+                            "at most " + JSON_BYTES_MAX + ", which gRPC clients can receive"),
+                    json,
+                    JSON_BYTES_MAX);
         }
     }
 
@@ -108,7 +113,8 @@ record Drafts(PersistentStore store, int textBytesMax) {
     static List<String> splitTags(String list) {
         String[] sent = list.split(",", SENT_TAGS_MAX + 1);
         if (sent.length > SENT_TAGS_MAX) {
-            throw invalid("config_tags", "more than " + SENT_TAGS_MAX + " tags", "at most " + TAGS_MAX);
+            throw Fault.TOO_MANY_TAGS.on(
+                    invalid("config_tags", "more than " + SENT_TAGS_MAX + " tags", "at most " + TAGS_MAX), TAGS_MAX);
         }
         return Arrays.stream(sent)
                 .map(String::strip)
@@ -123,7 +129,8 @@ record Drafts(PersistentStore store, int textBytesMax) {
         }
         List<String> distinct = tags.stream().distinct().toList();
         if (distinct.size() > TAGS_MAX) {
-            throw invalid("config_tags", distinct.size() + " tags", "at most " + TAGS_MAX);
+            throw Fault.TOO_MANY_TAGS.on(
+                    invalid("config_tags", distinct.size() + " tags", "at most " + TAGS_MAX), TAGS_MAX);
         }
         for (String tag : distinct) {
             if (bounded("config_tags", tag, TAG_MAX).isBlank() || tag.contains(",")) {
@@ -138,7 +145,7 @@ record Drafts(PersistentStore store, int textBytesMax) {
 
     private static String bounded(String name, String value, int max) {
         if (value.length() > max) {
-            throw invalid(name, value.length() + " characters", "at most " + max);
+            throw Fault.TOO_LONG.on(invalid(name, value.length() + " characters", "at most " + max), name, max);
         }
         return value;
     }

@@ -3,6 +3,7 @@ package io.registry.server.core.config;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.core.event.Origin;
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.config.ConfigEdit;
 import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
@@ -98,10 +99,12 @@ public final class GrayOperator {
                     if (result == CommandResult.CONFLICT
                             && (replaces.isBlank()
                                     || store.state().gray().of(key).isFullFor(name))) {
-                        RegistryException refusal = Drafts.invalid(
-                                "gray releases of " + key,
-                                name + " would be one more",
-                                "at most " + GrayReleases.MAX + "; stop or promote one");
+                        RegistryException refusal = Fault.RELEASES_FULL.on(
+                                Drafts.invalid(
+                                        "gray releases of " + key,
+                                        name + " would be one more",
+                                        "at most " + GrayReleases.MAX + "; stop or promote one"),
+                                GrayReleases.MAX);
                         refusal.initCause(new TooManyReleases());
                         throw refusal;
                     }
@@ -221,7 +224,7 @@ public final class GrayOperator {
     /** As the command's condition, the result also protects an edit that is still on its way. */
     private static String uneditedMd5(PersistentState state, ConfigKey key, GrayRelease release) {
         if (replacesEdit(state, key, release)) {
-            throw new RegistryException(
+            throw Fault.EDITED_SINCE_RELEASE.error(
                     ErrorCode.ILLEGAL_STATE,
                     key + ": edited after the release began, so nothing was promoted (expected: casMd5 with the MD5 of"
                             + " the base text, once the text of the release includes that edit)");
@@ -232,8 +235,8 @@ public final class GrayOperator {
 
     private static void checkDone(CommandResult result, ConfigKey key, String name) {
         if (result == CommandResult.ABSENT) {
-            throw new RegistryException(
-                    ErrorCode.NOT_FOUND, "grayName: " + name + " (expected: a gray release of " + key + ")");
+            throw Fault.NO_RELEASE.error(
+                    ErrorCode.NOT_FOUND, "grayName: " + name + " (expected: a gray release of " + key + ")", name);
         }
         ConfigOperator.checkNoConflict(result);
     }

@@ -2,6 +2,7 @@ package io.registry.server.core.config;
 
 import io.registry.api.error.RegistryException;
 import io.registry.server.codec.UntrustedText;
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.config.GrayClient;
 import io.registry.server.core.model.config.GrayRule;
 import io.registry.server.net.ip.IpNetworks;
@@ -44,7 +45,8 @@ public final class GrayRules {
         String parameter = kind.parameter();
         if (name.equals(GrayRule.BETA)) {
             if (kind != GrayRule.Kind.ADDRESSES) {
-                throw invalid(parameter, expression, "addresses, for the release named beta");
+                throw Fault.GRAY_NAME_RESERVED.on(
+                        invalid(parameter, expression, "addresses, for the release named beta"));
             }
             return beta(parameter, expression);
         }
@@ -58,7 +60,8 @@ public final class GrayRules {
                 });
         String tag = rule.tag();
         if (tag != null && !rule.equals(tag(tag))) {
-            throw invalid(parameter, expression, "labels=" + tag(tag).expression() + ", for the release of that tag");
+            throw Fault.GRAY_NAME_RESERVED.on(invalid(
+                    parameter, expression, "labels=" + tag(tag).expression() + ", for the release of that tag"));
         }
         return rule;
     }
@@ -88,12 +91,12 @@ public final class GrayRules {
         String expected = "IP addresses or networks such as 10.0.0.0/8, separated by commas";
         List<String> addresses = split(bounded(parameter, expression));
         if (addresses.isEmpty()) {
-            throw invalid(parameter, expression, expected);
+            throw Fault.GRAY_ADDRESSES.on(invalid(parameter, expression, expected), expression);
         }
         for (String each : addresses) {
             if (!IpNetworks.isNetwork(each)
                     && !(orHostNames && HOST_NAME.matcher(each).matches())) {
-                throw invalid(parameter, each, expected);
+                throw Fault.GRAY_ADDRESSES.on(invalid(parameter, each, expected), each);
             }
         }
         return String.join(",", addresses);
@@ -114,7 +117,7 @@ public final class GrayRules {
                     || values.isEmpty()
                     || !values.stream().allMatch(VALUE.asMatchPredicate())
                     || byKey.put(key, key + "=" + String.join(",", values)) != null) {
-                throw invalid("labels", each.isBlank() ? expression : each, expected);
+                throw Fault.GRAY_LABELS.on(invalid("labels", each.isBlank() ? expression : each, expected), each);
             }
         }
         return String.join("&&", byKey.values());
@@ -137,7 +140,12 @@ public final class GrayRules {
 
     private static String matching(String parameter, String value, Pattern pattern, String expected) {
         if (!pattern.matcher(value).matches()) {
-            throw invalid(parameter, value, expected);
+            RegistryException error = invalid(parameter, value, expected);
+            throw switch (parameter) {
+                case "grayName" -> Fault.GRAY_NAME.on(error);
+                case "percent" -> Fault.OUT_OF_RANGE.on(error, parameter, 1, 100);
+                default -> Fault.GRAY_NAME_RESERVED.on(error);
+            };
         }
         return value;
     }

@@ -4,6 +4,7 @@ import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.event.Origin;
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.config.ChangeSetMark;
 import io.registry.server.core.model.config.ConfigEdit;
 import io.registry.server.core.model.config.ConfigEntry;
@@ -154,7 +155,7 @@ public final class HistoryOperator {
                 .toList();
         ChangeSetMark first = changes.isEmpty() ? null : changes.get(0).changeSet();
         if (own.isEmpty() && first == null) {
-            throw new RegistryException(
+            throw Fault.NO_VERSION.error(
                     ErrorCode.NOT_FOUND,
                     "id: " + id + " (expected: that of a change set in the history of the namespace " + name + ")");
         }
@@ -187,7 +188,7 @@ public final class HistoryOperator {
     }
 
     private static RegistryException absent(ConfigKey key, long versionId) {
-        return new RegistryException(
+        return Fault.NO_VERSION.error(
                 ErrorCode.NOT_FOUND, "version: " + versionId + " (expected: one in the history of " + key + ")");
     }
 
@@ -255,10 +256,11 @@ public final class HistoryOperator {
                     .map(GrayRelease::name)
                     .toList();
             if (!releases.isEmpty()) {
-                throw new RegistryException(
+                throw Fault.RELEASES_IN_THE_WAY.error(
                         ErrorCode.ILLEGAL_STATE,
                         "gray releases of " + key + ": " + String.join(", ", releases)
-                                + " (expected: none, since their texts would outlast the purge; stop or promote them first)");
+                                + " (expected: none, since their texts would outlast the purge; stop or promote them first)",
+                        String.join(", ", releases));
             }
             int versions = changes(store.state(), key).size();
             return log.propose(new ConfigCommand.PurgeHistory(key, ids.getAsLong()))
@@ -298,13 +300,13 @@ public final class HistoryOperator {
             PersistentState state = store.state();
             Rewind plan = Rewind.plan(state, namespace, atMillis, context.atMillis(), context.rules());
             if (token != null && !token.equals(plan.token())) {
-                throw new RegistryException(
+                throw Fault.NAMESPACE_CHANGED.error(
                         ErrorCode.ILLEGAL_STATE,
                         "token: " + UntrustedText.sanitize(token)
                                 + " (expected: that of a new preview, since the namespace has changed)");
             }
             if (!plan.isComplete() && !evenIfIncomplete) {
-                throw new RegistryException(
+                throw Fault.HISTORY_INCOMPLETE.error(
                         ErrorCode.ILLEGAL_STATE,
                         "history of namespace " + plan.namespace() + ": incomplete at " + atMillis
                                 + " (expected: a later time, or evenIfIncomplete=true)");
@@ -326,7 +328,7 @@ public final class HistoryOperator {
                     return CompletableFuture.completedFuture(plan);
                 }
                 if (attempts == 1) {
-                    throw new RegistryException(
+                    throw Fault.NAMESPACE_CHANGED.error(
                             ErrorCode.ILLEGAL_STATE,
                             "namespace " + plan.namespace()
                                     + ": changed by other writes (expected: a pause in them; nothing was taken back)");

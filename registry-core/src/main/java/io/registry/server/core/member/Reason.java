@@ -127,7 +127,7 @@ public enum Reason {
             "Start it again. If it will not come back, remove it from the cluster."),
     NO_REPORT(
             Kind.MEMBER_DOWN,
-            "{subject} did not report its problems: {cause}.",
+            "{subject} does not answer, so its problems are unknown: {cause}.",
             "Check that it is running, and that the cluster ports are open in both directions."),
     RECORDS_DIFFER(
             Kind.MEMBERS_DIFFER,
@@ -509,8 +509,9 @@ public enum Reason {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
+    /** A cause at the end is in English, so the console shows it apart, as a detail. */
     public String consoleText() {
-        return consoleText;
+        return consoleText.replaceFirst(": \\{cause}\\.?$", ".");
     }
 
     public String consoleAdvice() {

@@ -7,13 +7,14 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The kinds of errors, for which the console has sentences in each language. A message cannot serve there: it is English,
  * and often what Nacos's clients match. An error without a kind has its {@link ErrorCode} for one.
  *
  * <p>A <i>fault</i> is a kind with its values, as one text that fits into a header, a body or a message between members:
- * {@code user-exists?name=rita}. The fault of a cause follows after a blank.
+ * {@code user-exists?name=rita}. Further faults, such as that of a cause, follow after blanks.
  */
 public enum Fault {
     // Access
@@ -56,7 +57,107 @@ public enum Fault {
     MEMBER_ALIAS("address", "advertised"),
     MEMBER_LOST("address"),
     NO_MEMBER("address"),
-    MAJORITY_NEEDED("left", "answering", "needed");
+    MAJORITY_NEEDED("left", "answering", "needed"),
+
+    // Values
+    CONFLICT,
+    BAD_VALUE("value", "parameter"),
+    REQUIRED("parameter"),
+    TOO_LONG("parameter", "max"),
+    WHOLE_NUMBER("parameter"),
+    OUT_OF_RANGE("parameter", "min", "max"),
+    TOO_MANY("max"),
+
+    // Names, which the forms check too
+    NAMESPACE_ID,
+    NAMESPACE_NAME,
+    SERVICE_NAME,
+    GROUP_NAME,
+    CLUSTER_NAME,
+    HOST,
+    PORT,
+    DATA_ID,
+    GRAY_NAME,
+    ZONE_NAME,
+
+    // Services and permissions
+    NETWORK("value"),
+    NETWORK_TAKEN("network", "zone"),
+    EPHEMERAL_INSTANCE,
+    NO_CLIENT,
+    NAMESPACE_NOT_EMPTY("id"),
+    USELESS_PERMISSION("resource"),
+    TOKEN_TOO_LONG("days"),
+    NO_TOKEN,
+    TOKENS_REMAIN("tokens"),
+    SIMILAR_USERS("users"),
+    KEYS_FIXED,
+    NOT_FINALIZED,
+
+    // Entries
+    AT_ENTRY("entry"),
+    EMPTY_TEXT,
+    TEXT_TOO_LARGE("bytes", "max"),
+    TOO_MANY_TAGS("max"),
+    MALFORMED("line", "column"),
+    NO_ENTRY,
+    NO_VERSION,
+    ENTRIES_FULL("max"),
+    TOO_MUCH_AT_ONCE,
+    STOPPED("done", "total"),
+    NO_RELEASE("name"),
+    RELEASES_FULL("max"),
+    EDITED_SINCE_RELEASE,
+    RELEASES_IN_THE_WAY("names"),
+    GRAY_ADDRESSES("value"),
+    GRAY_LABELS("value"),
+    GRAY_NAME_RESERVED,
+    NAMESPACE_CHANGED,
+    HISTORY_INCOMPLETE,
+    CHANGED_SINCE_SET("entries"),
+
+    // Warnings of a rollback
+    ONE_WRITE("entries"),
+    CANNOT_HEAL_ENCRYPTED,
+    CANNOT_HEAL_FORMAT,
+    CANNOT_HEAL_DELETION,
+    CANNOT_HEAL_REWIND,
+    LISTENERS_UNKNOWN("member"),
+    UNCONFIRMED,
+
+    // Archives
+    NO_ZIP,
+    ZIP_DAMAGED("file"),
+    ZIP_ENCRYPTED,
+    ZIP_METHOD,
+    ZIP_TWICE("file"),
+    ARCHIVE_EMPTY,
+    ARCHIVE_TOO_MANY("max"),
+    ARCHIVE_TOO_LARGE("max"),
+    TWO_EXPORTS("first", "second"),
+    MIXED_DIRECTORY("directory"),
+    BAD_METADATA("file"),
+    NOT_UTF8("position"),
+
+    // Syntax
+    YAML_INDENTATION,
+    YAML_COLON("line"),
+    YAML_TAB,
+    YAML_QUOTES,
+    YAML_OPEN_QUOTE("line"),
+    DUPLICATE_KEY,
+    BAD_SYNTAX,
+    ENDS_EARLY,
+    TEXT_AFTER_END,
+    BAD_CHARACTER("code"),
+    BAD_ESCAPE,
+    NEAR_SECRET,
+    ONE_TEXT,
+    INVISIBLE("code"),
+    FALSE_SPACE("code"),
+    LOOKALIKE("character", "code"),
+    BAD_TEXT,
+    TOO_MANY_ROLLBACKS;
 
     /** Proxies allow a few kilobytes for all headers, and a character may take nine bytes. */
     private static final int VALUE_MAX = 160;
@@ -94,9 +195,19 @@ public enum Fault {
         return error(ErrorCode.INVALID_PARAMETER, message, values);
     }
 
+    /** Gives this kind to an error that a shared method has worded. */
+    public RegistryException on(RegistryException error, Object... values) {
+        return error(error.code(), error.getMessage(), values);
+    }
+
     /** Returns an error that says what another one has interrupted, and has its code. */
     public RegistryException after(RegistryException cause, String message, Object... values) {
         return restore(cause.code(), message, with(values) + " " + of(cause));
+    }
+
+    /** Returns the same error with another message, and adds where it has happened. */
+    public static RegistryException at(String entry, RegistryException error, String message) {
+        return restore(error.code(), message, of(error) + " " + AT_ENTRY.with(entry));
     }
 
     /** Returns the error of a fault that was passed on. An empty one, as from a member of 1.7.0, leaves only the code. */
@@ -111,6 +222,20 @@ public enum Fault {
     /** Returns how the console names a constant of this class or of {@link ErrorCode}. */
     public static String kind(Enum<?> constant) {
         return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    public Note note(String text, Object... values) {
+        return new Note(text, with(values));
+    }
+
+    /** A warning beside a success, with its fault. */
+    public record Note(String text, String fault) {
+        /** Returns null for none. */
+        public static @Nullable Note join(List<Note> notes) {
+            return notes.stream()
+                    .reduce((a, b) -> new Note(a.text + "; " + b.text, a.fault + " " + b.fault))
+                    .orElse(null);
+        }
     }
 
     private static final class Explained extends RegistryException {

@@ -2,13 +2,13 @@ package io.registry.server.api.admin;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.registry.api.error.ErrorCode;
-import io.registry.api.error.RegistryException;
 import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.AccountOperator;
 import io.registry.server.auth.Glob;
 import io.registry.server.auth.Secrets;
 import io.registry.server.auth.Tokens;
 import io.registry.server.auth.UserDeletion;
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.account.Account;
 import io.registry.server.core.model.account.Accounts;
 import io.registry.server.core.model.account.Permission;
@@ -266,10 +266,15 @@ final class AccountRoutes {
     private Response delete(HttpCall call, Version version) {
         String name = call.params().get(USER);
         call.await(deletion.catchUp());
-        List<String> remaining = call.await(deletion.delete(name));
+        List<Fault.Note> remaining = call.await(deletion.delete(name));
         boolean v1 = version == Version.V1;
-        return RecordJson.bare(new UserDeleted(
-                v1 ? 200 : 0, v1 ? null : "success", "delete user ok!", remaining.isEmpty() ? null : remaining));
+        Fault.Note all = Fault.Note.join(remaining);
+        Response done = RecordJson.bare(new UserDeleted(
+                v1 ? 200 : 0,
+                v1 ? null : "success",
+                "delete user ok!",
+                all == null ? null : remaining.stream().map(Fault.Note::text).toList()));
+        return all == null ? done : done.because(all.fault());
     }
 
     private Operation bindOperation(Version version) {
@@ -328,7 +333,7 @@ final class AccountRoutes {
     private Response rotate(HttpCall call) {
         boolean keep = call.params().get(KEEP);
         if (tokens.hasConfiguredKeys()) {
-            throw new RegistryException(
+            throw Fault.KEYS_FIXED.error(
                     ErrorCode.ILLEGAL_STATE,
                     "registry.access.token-keys: set (expected: another key at its beginning, on each member, in the place"
                             + " of this call)");

@@ -10,6 +10,7 @@ import io.registry.server.core.command.ClientCatalog;
 import io.registry.server.core.command.SubscriberSearch;
 import io.registry.server.core.member.Subscription;
 import io.registry.server.core.member.SubscriptionFilter;
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.service.ReferenceTime;
 import io.registry.server.http.Access;
 import io.registry.server.http.HttpCall;
@@ -216,7 +217,7 @@ final class ClientRoutes {
     }
 
     private static RegistryException unknown(String id) {
-        return new RegistryException(ErrorCode.NOT_FOUND, "clientId [ " + id + " ] not exist");
+        return Fault.NO_CLIENT.error(ErrorCode.NOT_FOUND, "clientId [ " + id + " ] not exist");
     }
 
     private static BiPredicate<String, Integer> address(Params params) {

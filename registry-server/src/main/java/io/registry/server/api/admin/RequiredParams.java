@@ -2,6 +2,7 @@ package io.registry.server.api.admin;
 
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
+import io.registry.server.core.model.Fault;
 import io.registry.server.http.Param;
 
 /** Required parameters with the message that Nacos has for logins, accounts and the namespaces of v1. */
@@ -25,7 +26,7 @@ final class RequiredParams {
     }
 
     static RegistryException missing(Param<?> param) {
-        return new RegistryException(ErrorCode.MISSING_PARAMETER, message(param));
+        return Fault.REQUIRED.error(ErrorCode.MISSING_PARAMETER, message(param), param.name());
     }
 
     private static String message(Param<?> param) {

@@ -31,7 +31,7 @@ final class ArchiveSyntax {
     /** {@code unchecked} counts the texts for which there was no time. */
     record Findings(List<Malformed> malformed, int unchecked) {}
 
-    record Malformed(String groupName, String dataId, int line, int column, String message) {}
+    record Malformed(String groupName, String dataId, int line, int column, String message, String fault) {}
 
     /** The parts of an {@link ImportPreview}. */
     record Result(@Nullable Findings syntax, @Nullable List<Malformed> warnings) {}
@@ -83,7 +83,7 @@ final class ArchiveSyntax {
     }
 
     private static Malformed finding(ConfigKey key, SyntaxError error) {
-        return new Malformed(key.group(), key.dataId(), error.line(), error.column(), error.message());
+        return new Malformed(key.group(), key.dataId(), error.line(), error.column(), error.message(), error.fault());
     }
 
     private @Nullable Syntax syntax(ConfigKey key, ConfigOperator.Draft draft) {

@@ -33,7 +33,7 @@ record ChangeSetCalls(ConfigCalls calls, AccessPolicy policy) {
         return sets().check(
                         call.origin(),
                         set,
-                        key -> access.apply(Resource.of(key)).refusal());
+                        key -> access.apply(Resource.of(key)).require());
     }
 
     /** Writes a set, and audits it when it ends, see {@link WriteOutcomes#audited}. */

@@ -2,8 +2,8 @@ package io.registry.server.api.config;
 
 import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.config.ChangeSet;
-import io.registry.server.core.config.ChangeSet.Action;
 import io.registry.server.core.config.ChangeSet.Outcome;
+import io.registry.server.core.model.Fault;
 import io.registry.server.http.RecordJson;
 import io.registry.server.http.Response;
 import io.registry.server.http.ResultBody;
@@ -17,7 +17,8 @@ record ChangeSetReport(
         @Nullable String id,
         List<Row> entries,
         @Nullable Integer writes,
-        @Nullable String warning) {
+        @Nullable String warning,
+        @Nullable String fault) {
 
     /** No valid name is longer. */
     private static final int NAME_MAX = 256;
@@ -45,7 +46,7 @@ record ChangeSetReport(
     }
 
     static ChangeSetReport of(@Nullable String id, List<Outcome> outcomes) {
-        return new ChangeSetReport(id, outcomes.stream().map(Row::of).toList(), null, null);
+        return new ChangeSetReport(id, outcomes.stream().map(Row::of).toList(), null, null, null);
     }
 
     static Response response(ChangeSet.Result result) {
@@ -63,11 +64,12 @@ record ChangeSetReport(
                 + (faulty.size() > 1 ? "; further entries at fault: " + (faulty.size() - 1) : "")
                 + "; nothing was changed";
         ChangeSetReport report = of(null, faulty);
-        if (first.action() == Action.DENIED) {
-            return ResultBody.refusal(403, ResultBody.Code.ACCESS_DENIED, message, report);
-        }
-        return first.action() == Action.INVALID
-                ? ResultBody.refusal(400, ResultBody.Code.PARAMETER_INVALID, message, report)
-                : ResultBody.refusal(409, ResultBody.Code.CONFLICT, message, report);
+        Response response = switch (first.action()) {
+            case DENIED -> ResultBody.refusal(403, ResultBody.Code.ACCESS_DENIED, message, report);
+            case INVALID -> ResultBody.refusal(400, ResultBody.Code.PARAMETER_INVALID, message, report);
+            default -> ResultBody.refusal(409, ResultBody.Code.CONFLICT, message, report);
+        };
+        String entry = Fault.AT_ENTRY.with(row.groupName() + "/" + row.dataId());
+        return response.because(result.outcomes().size() > 1 ? first.fault() + " " + entry : first.fault());
     }
 }

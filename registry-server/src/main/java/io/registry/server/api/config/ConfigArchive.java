@@ -7,6 +7,7 @@ import io.registry.server.archive.ArchiveMetadata;
 import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.config.ConfigNames;
 import io.registry.server.core.config.ConfigOperator;
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.http.PageBody;
@@ -39,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * @param invalid files that are entries but cannot be stored, with the reasons
  */
 record ConfigArchive(
-        Map<ConfigKey, ConfigOperator.Draft> entries, List<String> unrecognized, Map<String, String> invalid) {
+        Map<ConfigKey, ConfigOperator.Draft> entries, List<String> unrecognized, Map<String, Fault.Note> invalid) {
     static final int ENTRIES_MAX = 10_000;
 
     /** Of all files, unpacked, with their names. */
@@ -123,7 +124,7 @@ record ConfigArchive(
         items.keySet().forEach(unpacked::addIfClutter);
         checkEntries(files.size());
         Map<ConfigKey, ConfigOperator.Draft> entries = new LinkedHashMap<>();
-        Map<String, String> invalid = new LinkedHashMap<>();
+        Map<String, Fault.Note> invalid = new LinkedHashMap<>();
         for (var file = files.pollFirstEntry(); file != null; file = files.pollFirstEntry()) {
             String name = file.getKey();
             String[] path = name.split("/", 3);
@@ -152,20 +153,20 @@ record ConfigArchive(
             } catch (RegistryException e) {
                 // Another failure, such as a busy syntax check, says nothing about the entry.
                 if (!isVerdict(e)) {
-                    throw new RegistryException(e.code(), UntrustedText.sanitize(name) + ": " + e.getMessage());
+                    throw within(name, e);
                 }
                 if (!lenient) {
                     throw within(name, e);
                 }
-                invalid.put(name, String.valueOf(e.getMessage()));
+                invalid.put(name, new Fault.Note(e.getMessage(), Fault.of(e)));
             }
         }
         unrecognized.addAll(items.keySet());
         if (entries.isEmpty() && invalid.isEmpty() && !unrecognized.isEmpty()) {
-            throw invalid(
+            throw Fault.ARCHIVE_EMPTY.on(invalid(
                     "file",
                     "no entry",
-                    "files named group/dataId" + (described ? " and listed in " + ArchiveMetadata.V2.file : ""));
+                    "files named group/dataId" + (described ? " and listed in " + ArchiveMetadata.V2.file : "")));
         }
         return new ConfigArchive(entries, unrecognized, invalid);
     }
@@ -226,7 +227,7 @@ record ConfigArchive(
             bytes += name.length() + content.length;
             checkBytes(bytes);
             if (files.put(name, content) != null) {
-                throw invalid(name, "twice in the archive", "once");
+                throw Fault.ZIP_TWICE.on(invalid(name, "twice in the archive", "once"), name);
             }
         }
 
@@ -268,32 +269,34 @@ record ConfigArchive(
         try {
             return StandardCharsets.UTF_8.newDecoder().decode(bytes).toString();
         } catch (CharacterCodingException e) {
-            throw new RegistryException(
-                    ErrorCode.INVALID_PARAMETER,
-                    "unreadable at byte " + bytes.position() + " (expected: text in UTF-8)");
+            throw Fault.NOT_UTF8.invalid(
+                    "unreadable at byte " + bytes.position() + " (expected: text in UTF-8)", bytes.position());
         }
     }
 
     private static RegistryException within(String file, RegistryException refusal) {
-        return new RegistryException(
-                ErrorCode.INVALID_PARAMETER, UntrustedText.sanitize(file) + ": " + refusal.getMessage());
+        return Fault.at(file, refusal, UntrustedText.sanitize(file) + ": " + refusal.getMessage());
     }
 
     static void checkEntries(int count) {
         if (count > ENTRIES_MAX) {
-            throw invalid(
-                    "entries in the archive",
-                    Integer.toString(count),
-                    "at most " + ENTRIES_MAX + "; split it by group or dataId");
+            throw Fault.ARCHIVE_TOO_MANY.on(
+                    invalid(
+                            "entries in the archive",
+                            Integer.toString(count),
+                            "at most " + ENTRIES_MAX + "; split it by group or dataId"),
+                    ENTRIES_MAX);
         }
     }
 
     private static void checkBytes(int bytes) {
         if (bytes > BYTES_MAX) {
-            throw invalid(
-                    "unpacked bytes of the archive",
-                    "more than " + BYTES_MAX,
-                    "at most that; split it by group or dataId");
+            throw Fault.ARCHIVE_TOO_LARGE.on(
+                    invalid(
+                            "unpacked bytes of the archive",
+                            "more than " + BYTES_MAX,
+                            "at most that; split it by group or dataId"),
+                    BYTES_MAX);
         }
     }
 

@@ -8,6 +8,7 @@ import io.registry.server.auth.Rule;
 import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.config.ConfigNames;
 import io.registry.server.core.config.ConfigOperator;
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.http.AccessGuard;
@@ -123,7 +124,7 @@ final class ConfigBatches {
             ConfigKey source = sources.get(copy.cfgId());
             ConfigEntry entry = source == null ? null : all.get(source);
             if (source == null || entry == null) {
-                throw new RegistryException(
+                throw Fault.NO_ENTRY.error(
                         ErrorCode.NOT_FOUND,
                         "id: " + copy.cfgId() + " (expected: that of an entry, from a current list)");
             }
@@ -140,10 +141,10 @@ final class ConfigBatches {
         }
         authorize(policy, call, Rule.OPERATE, drafts.keySet());
         if (chars > ConfigArchive.BYTES_MAX) {
-            throw Params.refusal(
+            throw Fault.TOO_MUCH_AT_ONCE.on(Params.refusal(
                     "body",
                     "texts of " + chars + " characters",
-                    "at most " + ConfigArchive.BYTES_MAX + "; clone fewer");
+                    "at most " + ConfigArchive.BYTES_MAX + "; clone fewer"));
         }
         drafts.forEach(configuration::check);
         return drafts;
@@ -181,10 +182,12 @@ final class ConfigBatches {
                         .toList()
                         .forEach(call::await);
             } catch (RegistryException e) {
-                throw new RegistryException(
-                        e.code(),
+                throw Fault.STOPPED.after(
+                        e,
                         "removal stopped with at least " + done + " of " + keys.size() + " entries removed; repeat it: "
-                                + e.getMessage());
+                                + e.getMessage(),
+                        done,
+                        keys.size());
             }
         }
     }

@@ -8,6 +8,7 @@ import io.registry.server.core.config.GrayOperator;
 import io.registry.server.core.config.GrayRules;
 import io.registry.server.core.event.Origin;
 import io.registry.server.core.event.RegistryEvent;
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigTexts;
@@ -246,7 +247,8 @@ final class ConfigCalls {
         } catch (RegistryException e) {
             throw e.getCause() instanceof GrayOperator.TooManyReleases
                             && !call.path().startsWith("/v1/")
-                    ? new RejectedRequest(ResultBody.error(400, ResultBody.Code.TOO_MANY_GRAY_RELEASES, e.getMessage()))
+                    ? new RejectedRequest(ResultBody.error(400, ResultBody.Code.TOO_MANY_GRAY_RELEASES, e.getMessage())
+                            .because(Fault.of(e)))
                     : e;
         }
     }

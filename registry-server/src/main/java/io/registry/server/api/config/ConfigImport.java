@@ -10,6 +10,7 @@ import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.config.ConfigNames;
 import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.core.event.Failures;
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.NacosDialect;
@@ -180,10 +181,12 @@ final class ConfigImport {
         try {
             write(wanted, policy == Policy.OVERWRITE ? "" : IF_ABSENT);
         } catch (RegistryException e) {
-            throw new RegistryException(
-                    e.code(),
+            throw Fault.STOPPED.after(
+                    e,
                     "import stopped with at least " + written.size() + " of " + wanted.size()
-                            + " entries written; repeat it with policy SKIP or OVERWRITE: " + e.getMessage());
+                            + " entries written; repeat it with policy SKIP or OVERWRITE: " + e.getMessage(),
+                    written.size(),
+                    wanted.size());
         }
         return policy == Policy.ABORT ? report(archive, existing, List.of()) : report(archive, List.of(), existing);
     }

@@ -4,6 +4,7 @@ import io.registry.server.archive.ArchiveMetadata;
 import io.registry.server.auth.AccessPolicy;
 import io.registry.server.core.config.ConfigNames;
 import io.registry.server.core.config.ConfigOperator;
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.GrayRelease;
@@ -132,8 +133,8 @@ final class ConfigSearch {
         EntryFilter filter = call.params().get(EntryFilter.PARAMS);
         List<Map.Entry<ConfigKey, ConfigEntry>> found = findAll(filter, policy.readableEntries(call.caller()));
         if (found.size() > BATCHED_MAX) {
-            throw ConfigArchive.invalid(
-                    "entries that match", Integer.toString(found.size()), "at most " + BATCHED_MAX + "; add a filter");
+            throw Fault.TOO_MUCH_AT_ONCE.on(ConfigArchive.invalid(
+                    "entries that match", Integer.toString(found.size()), "at most " + BATCHED_MAX + "; add a filter"));
         }
         List<Batch> batches = new ArrayList<>();
         List<String> ids = new ArrayList<>();
@@ -178,8 +179,8 @@ final class ConfigSearch {
         Set<Long> ids = query.filter().ids();
         List<Map.Entry<ConfigKey, ConfigEntry>> found = findAll(query.filter(), readable);
         if (found.size() < ids.size()) {
-            throw ConfigArchive.invalid(
-                    "ids", found.size() + " of " + ids.size() + " found", "ids from a current list");
+            throw Fault.NO_ENTRY.on(ConfigArchive.invalid(
+                    "ids", found.size() + " of " + ids.size() + " found", "ids from a current list"));
         }
         byte[] zip = ConfigArchive.write(found, query.format(), releases(query.filter(), readable));
         return new Response(

@@ -6,6 +6,8 @@ import io.registry.server.api.config.ListenerQueries.Found;
 import io.registry.server.api.config.ListenerQueries.Listener;
 import io.registry.server.core.config.Heal;
 import io.registry.server.core.member.MemberResult;
+import io.registry.server.core.model.Fault;
+import io.registry.server.core.model.Fault.Note;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.push.ListenerOutcome.Refresh;
 import io.registry.server.http.HttpCall;
@@ -47,7 +49,14 @@ final class Healing {
     private static final int WAITING_MAX = 32;
 
     /** {@code warning} says why an application may not be healed. */
-    record Writes(int writes, @Nullable String warning) {}
+    record Writes(
+            int writes, @Nullable String warning, @Nullable String fault) {
+        static Writes of(int writes, @Nullable Note warning) {
+            return warning == null
+                    ? new Writes(writes, null, null)
+                    : new Writes(writes, warning.text(), warning.fault());
+        }
+    }
 
     /**
      * A text that goes back.
@@ -101,9 +110,10 @@ final class Healing {
                     .toList();
         }
 
-        Stream<String> doubts() {
+        Stream<Note> doubts() {
             return silent.stream()
-                    .map(member -> "the member " + member + " does not answer, so its listeners are unknown");
+                    .map(member -> Fault.LISTENERS_UNKNOWN.note(
+                            "the member " + member + " does not answer, so its listeners are unknown", member));
         }
     }
 
@@ -125,11 +135,11 @@ final class Healing {
 
     /** Returns the warning for entries that are about to go back in one write; null if no listener needs more. */
     @Nullable
-    String unhealed(HttpCall call, List<ConfigKey> keys, String obstacle) {
+    Note unhealed(HttpCall call, List<ConfigKey> keys, Note obstacle) {
         Audience audience = audience(call, keys);
         List<ConfigKey> heard =
                 keys.stream().filter(audience.listeners()::containsKey).toList();
-        return warning(heard.isEmpty() ? List.of() : List.of(names(heard) + ONE_WRITE + obstacle), audience);
+        return warning(heard.isEmpty() ? List.of() : List.of(oneWrite(heard, true, obstacle)), audience);
     }
 
     /** Without a listener that needs an interim text, this is the one write that the caller has asked for. */
@@ -137,7 +147,7 @@ final class Healing {
         Audience audience = audience(call, steps.stream().map(Step::key).toList());
         boolean always = heal == Heal.ALWAYS;
         List<Step> twice = new ArrayList<>();
-        Map<String, List<ConfigKey>> obstacles = new LinkedHashMap<>();
+        Map<Note, List<ConfigKey>> obstacles = new LinkedHashMap<>();
         Map<ConfigKey, Set<String>> addresses = new HashMap<>();
         for (Step step : steps) {
             List<Listener> affected = audience.affected(step);
@@ -150,24 +160,24 @@ final class Healing {
                 addresses.put(
                         step.key(), affected.stream().map(Listener::address).collect(Collectors.toSet()));
             }
-            String obstacle = needed && !possible
+            Note obstacle = needed && !possible
                     ? step.interim().obstacle()
                     : always
                                     && step.endsReleases()
                                     && affected.size() < audience.of(step.key()).size()
-                            ? "a deletion does not take back the values of a gray release"
-                            : "";
-            if (!obstacle.isEmpty()) {
+                            ? Fault.CANNOT_HEAL_DELETION.note(
+                                    "a deletion does not take back the values of a gray release")
+                            : null;
+            if (obstacle != null) {
                 obstacles.computeIfAbsent(obstacle, any -> new ArrayList<>()).add(step.key());
             }
         }
-        List<String> warnings = new ArrayList<>();
-        obstacles.forEach(
-                (obstacle, keys) -> warnings.add((steps.size() > 1 ? names(keys) : "") + ONE_WRITE + obstacle));
+        List<Note> warnings = new ArrayList<>();
+        obstacles.forEach((obstacle, keys) -> warnings.add(oneWrite(keys, steps.size() > 1, obstacle)));
         Map<ConfigKey, String> written = twice.isEmpty() ? null : first(way, twice, warnings);
         if (written == null) {
             way.once();
-            return way.response(new Writes(1, warning(warnings, audience)));
+            return way.response(Writes.of(1, warning(warnings, audience)));
         }
         Wait wait = new Wait(written, addresses, audience);
         // Before 2.3, nacos-client confirms a text that its busy listener has skipped, or that Spring has yet to read.
@@ -177,14 +187,16 @@ final class Healing {
         return call.respondLater(wait.start(whole)
                 .thenComposeAsync(any -> way.second(written), timer)
                 .whenComplete((done, failure) -> waiting.release())
-                .thenApply(done -> way.response(new Writes(2, wait.warning(warnings))))
+                .thenApply(done -> way.response(Writes.of(2, wait.warning(warnings))))
                 .exceptionally(RollbackRoutes::conflictOrThrow));
     }
 
     /** Returns null, and adds a warning, if it was refused. That must not block the way back. */
-    private @Nullable Map<ConfigKey, String> first(WayBack way, List<Step> steps, List<String> warnings) {
+    private @Nullable Map<ConfigKey, String> first(WayBack way, List<Step> steps, List<Note> warnings) {
+        List<ConfigKey> keys = steps.stream().map(Step::key).toList();
         if (!waiting.tryAcquire()) {
-            warnings.add(ONE_WRITE + WAITING_MAX + " rollbacks are waiting on this member");
+            warnings.add(oneWrite(
+                    keys, false, Fault.TOO_MANY_ROLLBACKS.note(WAITING_MAX + " rollbacks are waiting on this member")));
             return null;
         }
         try {
@@ -195,24 +207,29 @@ final class Healing {
             if (e instanceof RegistryException refusal
                     && refusal.code() != ErrorCode.NO_LEADER
                     && refusal.code() != ErrorCode.OVERLOADED) {
-                warnings.add(ONE_WRITE + refusal.getMessage());
+                warnings.add(oneWrite(keys, false, new Note(refusal.getMessage(), Fault.of(refusal))));
                 return null;
             }
             throw e;
         }
     }
 
-    private static @Nullable String warning(List<String> warnings, Audience audience) {
-        String all = Stream.concat(warnings.stream(), audience.doubts()).collect(Collectors.joining("; "));
-        return all.isEmpty() ? null : all;
+    private static Note oneWrite(List<ConfigKey> keys, boolean named, Note obstacle) {
+        return new Note(
+                (named ? list(keys) + ": " : "") + ONE_WRITE + obstacle.text(),
+                Fault.ONE_WRITE.with(list(keys)) + " " + obstacle.fault());
     }
 
-    static String names(Collection<ConfigKey> keys) {
+    private static @Nullable Note warning(List<Note> warnings, Audience audience) {
+        return Note.join(Stream.concat(warnings.stream(), audience.doubts()).toList());
+    }
+
+    static String list(Collection<ConfigKey> keys) {
         return keys.stream()
                 .limit(NAMES_MAX)
                 .map(key -> key.group() + "/" + key.dataId())
                 .collect(Collectors.joining(
-                        ", ", "", keys.size() > NAMES_MAX ? " and " + (keys.size() - NAMES_MAX) + " more: " : ": "));
+                        ", ", "", keys.size() > NAMES_MAX ? " and " + (keys.size() - NAMES_MAX) + " more" : ""));
     }
 
     private static boolean isBehind(Listener listener) {
@@ -274,10 +291,11 @@ final class Healing {
         }
 
         @Nullable
-        String warning(List<String> earlier) {
-            List<String> all = new ArrayList<>(earlier);
+        Note warning(List<Note> earlier) {
+            List<Note> all = new ArrayList<>(earlier);
             if (!isConfirmed()) {
-                all.add("not all listeners confirmed the first write; check their applications");
+                all.add(Fault.UNCONFIRMED.note(
+                        "not all listeners confirmed the first write; check their applications"));
             }
             return Healing.warning(all, last);
         }

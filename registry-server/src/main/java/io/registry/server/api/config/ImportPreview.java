@@ -42,7 +42,7 @@ record ImportPreview(
 
     record Imported(@Nullable String content, String type, String desc, String configTags, String appName) {}
 
-    record Invalid(String file, String reason) {}
+    record Invalid(String file, String reason, String fault) {}
 
     static ImportPreview of(ConfigArchive archive, ConfigOperator configuration, Origin origin) {
         List<Name> added = new ArrayList<>();
@@ -76,7 +76,10 @@ record ImportPreview(
                 changed,
                 equal,
                 archive.invalid().entrySet().stream()
-                        .map(each -> new Invalid(UntrustedText.sanitize(each.getKey()), each.getValue()))
+                        .map(each -> new Invalid(
+                                UntrustedText.sanitize(each.getKey()),
+                                each.getValue().text(),
+                                each.getValue().fault()))
                         .toList(),
                 archive.unrecognized().stream().map(UntrustedText::sanitize).toList(),
                 null,

@@ -4,6 +4,7 @@ import io.registry.api.text.SavedText;
 import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.core.config.ConfigOperator.Draft;
 import io.registry.server.core.config.Encryption;
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.config.ConfigEdit;
 import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
@@ -17,15 +18,17 @@ import org.jspecify.annotations.Nullable;
  * The text of a rollback's first write, which means the same as that of the second, in other bytes.
  *
  * @param draft null if there is no such text
- * @param obstacle why not; else empty
+ * @param obstacle why not; else null
  */
-record Interim(@Nullable Draft draft, String obstacle) {
+record Interim(@Nullable Draft draft, Fault.@Nullable Note obstacle) {
 
-    static final Interim NOT_ASKED = new Interim(null, "only a deletion with --heal or heal=always takes values back");
+    static final Interim NOT_ASKED = new Interim(
+            null, Fault.CANNOT_HEAL_DELETION.note("only a deletion with --heal or heal=always takes values back"));
 
-    private static final Interim ENCRYPTED = new Interim(null, "a client has encrypted the text");
-    private static final Interim OTHER_FORMAT =
-            new Interim(null, "an empty line is harmless only in YAML, properties, JSON and XML");
+    private static final Interim ENCRYPTED =
+            new Interim(null, Fault.CANNOT_HEAL_ENCRYPTED.note("a client has encrypted the text"));
+    private static final Interim OTHER_FORMAT = new Interim(
+            null, Fault.CANNOT_HEAL_FORMAT.note("an empty line is harmless only in YAML, properties, JSON and XML"));
 
     /** The first line of YAML or properties, but not a password, a URL or Base64. */
     private static final Pattern SETTING = Pattern.compile("---|[\\w.-]++:(\\s|$)|[\\w-]++\\.[\\w.-]++\\s*+=[^=]");
@@ -57,7 +60,7 @@ record Interim(@Nullable Draft draft, String obstacle) {
         // A write that changes nothing would leave no version for the second one to continue.
         return present != null && padded.equals(encryption.readable(key, present))
                 ? of(encryption, key, present, draft.withText(padded, ""))
-                : new Interim(draft.withText(padded, ""), "");
+                : new Interim(draft.withText(padded, ""), null);
     }
 
     /**
@@ -76,7 +79,7 @@ record Interim(@Nullable Draft draft, String obstacle) {
             case XML -> "<%s>%s</%1$s>";
         };
         String placeholder = format.formatted(TwoWrites.PLACEHOLDER, present.changedMillis());
-        return new Interim(new Draft(placeholder, null, "", null, null, null), "");
+        return new Interim(new Draft(placeholder, null, "", null, null, null), null);
     }
 
     /** If neither type nor name tells the format, the application's settings do. Then the text must look like one. */

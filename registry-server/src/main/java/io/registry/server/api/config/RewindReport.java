@@ -1,5 +1,6 @@
 package io.registry.server.api.config;
 
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigVersion;
@@ -34,6 +35,7 @@ record RewindReport(
         long unknownCount,
         @Nullable Long grayCount,
         @Nullable String warning,
+        @Nullable String fault,
         @Nullable Page<RewindEntry> entries) {
 
     /**
@@ -77,12 +79,12 @@ record RewindReport(
         return of(plan, grayCount, null, PageBody.rows(paging.of(rows), row -> row));
     }
 
-    static RewindReport done(Rewind plan, long grayCount, @Nullable String warning) {
+    static RewindReport done(Rewind plan, long grayCount, Fault.@Nullable Note warning) {
         return of(plan, grayCount, warning, null);
     }
 
     private static RewindReport of(
-            Rewind plan, long grayCount, @Nullable String warning, @Nullable Page<RewindEntry> entries) {
+            Rewind plan, long grayCount, Fault.@Nullable Note warning, @Nullable Page<RewindEntry> entries) {
         return new RewindReport(
                 plan.namespace(),
                 plan.atMillis(),
@@ -94,7 +96,8 @@ record RewindReport(
                 count(plan, Rewind.Action.DELETE),
                 plan.incomplete().size(),
                 grayCount == 0 ? null : grayCount,
-                warning,
+                warning == null ? null : warning.text(),
+                warning == null ? null : warning.fault(),
                 entries);
     }
 

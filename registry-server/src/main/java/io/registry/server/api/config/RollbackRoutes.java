@@ -7,6 +7,7 @@ import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.Resource;
 import io.registry.server.core.config.HistoryOperator;
 import io.registry.server.core.event.Failures;
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigVersion;
 import io.registry.server.core.persistent.Rewind;
@@ -185,12 +186,13 @@ final class RollbackRoutes {
         Consumer<String> auditor = calls.auditor(call);
         // Afterwards, the long polls of these entries would have ended.
         call.await(calls.configuration().catchUp());
-        String warning = healing.unhealed(
+        Fault.Note warning = healing.unhealed(
                 call,
                 history.preview(namespace, at).steps().stream()
                         .map(Rewind.Step::key)
                         .toList(),
-                "a rewind does not heal; for such a client, roll its entry back to the same version");
+                Fault.CANNOT_HEAL_REWIND.note(
+                        "a rewind does not heal; for such a client, roll its entry back to the same version"));
         CompletionStage<Rewind> write =
                 history.rewind(call.origin(), namespace, at, params.get(TOKEN), params.get(EVEN_IF_INCOMPLETE));
         CompletionStage<RewindReport> report = WriteOutcomes.audited(

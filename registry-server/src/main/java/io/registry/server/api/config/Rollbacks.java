@@ -1,7 +1,6 @@
 package io.registry.server.api.config;
 
 import io.registry.api.error.ErrorCode;
-import io.registry.api.error.RegistryException;
 import io.registry.server.api.config.Healing.Step;
 import io.registry.server.api.config.Healing.Writes;
 import io.registry.server.audit.WriteOutcomes;
@@ -10,6 +9,7 @@ import io.registry.server.core.config.ConfigOperator.Draft;
 import io.registry.server.core.config.Encryption;
 import io.registry.server.core.config.Heal;
 import io.registry.server.core.event.Origin;
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigVersion;
@@ -254,7 +254,7 @@ final class Rollbacks {
         public CompletionStage<@Nullable Void> second(Map<ConfigKey, String> md5s) {
             // A publication would pass its condition, and undo a deletion.
             if (stored() == null) {
-                throw new RegistryException(ErrorCode.ILLEGAL_STATE, ConfigOperator.CAS_FAILED);
+                throw Fault.CONFLICT.error(ErrorCode.ILLEGAL_STATE, ConfigOperator.CAS_FAILED);
             }
             return WriteOutcomes.audited(
                     write.start(Objects.requireNonNull(md5s.get(key)), Heal.message(2, message)),

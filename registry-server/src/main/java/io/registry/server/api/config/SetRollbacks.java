@@ -125,7 +125,8 @@ record SetRollbacks(ChangeSetCalls changeSets, Rollbacks rollbacks, Healing heal
                                 each.key(),
                                 each.action(),
                                 written.getOrDefault(each.key(), each).md5(),
-                                null))
+                                null,
+                                ""))
                         .toList();
                 result = new Result(result.id(), outcomes);
             });
@@ -151,8 +152,8 @@ record SetRollbacks(ChangeSetCalls changeSets, Rollbacks rollbacks, Healing heal
         @Override
         public Response response(Writes writes) {
             ChangeSetReport report = ChangeSetReport.of(result.id(), result.outcomes());
-            return RecordJson.success(
-                    new ChangeSetReport(report.id(), report.entries(), writes.writes(), writes.warning()));
+            return RecordJson.success(new ChangeSetReport(
+                    report.id(), report.entries(), writes.writes(), writes.warning(), writes.fault()));
         }
     }
 }

@@ -44,6 +44,7 @@ final class SyntaxRoutes {
             @Nullable Integer line,
             @Nullable Integer column,
             @Nullable String message,
+            @Nullable String fault,
             @Nullable List<SyntaxError> warnings) {}
 
     private final CheckQueue checks;
@@ -85,7 +86,15 @@ final class SyntaxRoutes {
                                 null,
                                 null,
                                 null,
+                                null,
                                 report.warnings().isEmpty() ? null : report.warnings())
-                        : new Verdict(false, syntax.type(), error.line(), error.column(), error.message(), null));
+                        : new Verdict(
+                                false,
+                                syntax.type(),
+                                error.line(),
+                                error.column(),
+                                error.message(),
+                                error.fault(),
+                                null));
     }
 }

@@ -6,6 +6,7 @@ import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.Glob;
 import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.core.config.Encryption;
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigTexts;
@@ -75,7 +76,10 @@ final class TextSearch {
     /** The error does not repeat it, since people search for passwords. */
     private static String checked(String text) {
         if (text.length() > SOUGHT_MAX || text.contains("\n") || text.contains("\r")) {
-            throw ConfigArchive.invalid("text", "***", "one line of at most " + SOUGHT_MAX + " characters");
+            throw Fault.TOO_LONG.on(
+                    ConfigArchive.invalid("text", "***", "one line of at most " + SOUGHT_MAX + " characters"),
+                    "search",
+                    SOUGHT_MAX);
         }
         return text;
     }

@@ -8,6 +8,7 @@ import io.registry.server.core.config.ChangeSet.Item;
 import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.core.config.Encryption;
 import io.registry.server.core.config.Heal;
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigTexts;
@@ -93,8 +94,8 @@ final class UndoRoutes {
                 changes.stream().map(ConfigVersion::key).toList());
         int entries = Objects.requireNonNull(changes.get(0).changeSet()).entries();
         if (changes.size() < entries) {
-            throw conflict("change set " + id + ": the history has only " + changes.size() + " of its " + entries
-                    + " versions (expected: all; roll the entries back one by one)");
+            throw Fault.NO_VERSION.on(conflict("change set " + id + ": the history has only " + changes.size()
+                    + " of its " + entries + " versions (expected: all; roll the entries back one by one)"));
         }
         List<Item> items = new ArrayList<>();
         List<ConfigKey> changed = new ArrayList<>();
@@ -109,8 +110,10 @@ final class UndoRoutes {
             items.add(created ? Item.delete(change.key(), md5) : Item.restore(md5, change));
         }
         if (!changed.isEmpty()) {
-            throw conflict(Healing.names(changed) + "changed since the change set " + id
-                    + " (expected: the later changes undone first); nothing was changed");
+            throw Fault.CHANGED_SINCE_SET.on(
+                    conflict(Healing.list(changed) + ": changed since the change set " + id
+                            + " (expected: the later changes undone first); nothing was changed"),
+                    Healing.list(changed));
         }
         return new ChangeSet(items, message.isEmpty() ? "undo of " + id : message);
     }

@@ -6,6 +6,7 @@ import io.registry.server.auth.AccessPolicy;
 import io.registry.server.core.config.ConfigNames;
 import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.core.config.HistoryOperator;
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigVersion;
@@ -165,7 +166,7 @@ final class VersionRoutes {
         long id = call.params().get(VERSION);
         ConfigVersion version = history.version(id);
         if (version == null) {
-            return api.absent(VERSION.refusal(id, "the id of a version in the history of " + key));
+            return api.absent(Fault.NO_VERSION.on(VERSION.refusal(id, "the id of a version in the history of " + key)));
         }
         return version.key().equals(key) ? success(api, version, row) : api.ofAnotherEntry();
     }

@@ -1,6 +1,7 @@
 package io.registry.server.api.config;
 
 import io.registry.api.error.RegistryException;
+import io.registry.server.core.model.Fault;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -51,10 +52,10 @@ final class ZipReader {
             end--;
         }
         if (end < 0) {
-            throw ConfigArchive.invalid(
+            throw Fault.NO_ZIP.on(ConfigArchive.invalid(
                     "file",
                     "truncated or of another format",
-                    "a zip archive; for a SQL dump see registry import --from=FILE");
+                    "a zip archive; for a SQL dump see registry import --from=FILE"));
         }
         try {
             if (end < LOCATOR_BYTES || bytes.getInt(end - LOCATOR_BYTES) != LOCATOR_64) {
@@ -73,7 +74,8 @@ final class ZipReader {
         while (at - start != length) {
             expect(CENTRAL, at);
             if (files.size() == max) {
-                throw ConfigArchive.invalid("files in the archive", "more than " + max, "at most that");
+                throw Fault.ARCHIVE_TOO_MANY.on(
+                        ConfigArchive.invalid("files in the archive", "more than " + max, "at most that"), max);
             }
             int extra = at + CENTRAL_BYTES + bytes.getChar(at + 28);
             int comment = extra + bytes.getChar(at + 30);
@@ -110,10 +112,12 @@ final class ZipReader {
     /** Unpacks a file. Of one that has more than {@code max} bytes, it returns one more. */
     byte[] read(File file, int max) {
         if (file.encrypted()) {
-            throw ConfigArchive.invalid(file.name(), "encrypted", "an archive without a password");
+            throw Fault.ZIP_ENCRYPTED.on(
+                    ConfigArchive.invalid(file.name(), "encrypted", "an archive without a password"));
         }
         if (file.method() != ZipEntry.STORED && file.method() != ZipEntry.DEFLATED) {
-            throw ConfigArchive.invalid(file.name(), "compression method " + file.method(), "deflate or none");
+            throw Fault.ZIP_METHOD.on(
+                    ConfigArchive.invalid(file.name(), "compression method " + file.method(), "deflate or none"));
         }
         // Files that share their bytes could multiply the work.
         packedBytesRead += Integer.toUnsignedLong(file.packedBytes());
@@ -152,6 +156,6 @@ final class ZipReader {
     }
 
     private static RegistryException damaged(String name) {
-        return ConfigArchive.invalid(name, "damaged", "an intact zip archive");
+        return Fault.ZIP_DAMAGED.on(ConfigArchive.invalid(name, "damaged", "an intact zip archive"), name);
     }
 }

@@ -1,13 +1,12 @@
 package io.registry.server.api.naming;
 
-import io.registry.api.error.ErrorCode;
-import io.registry.api.error.RegistryException;
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
 import io.registry.proto.json.InstanceJson;
 import io.registry.proto.json.Utf8Json;
 import io.registry.server.core.command.InstanceOperator;
 import io.registry.server.core.command.InstanceRef;
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.query.Discovery;
 import io.registry.server.core.query.Page;
 import io.registry.server.core.query.Paging;
@@ -84,8 +83,7 @@ public final class AdminInstanceRoutes {
         ServiceView view = discovery.service(service);
         if (Boolean.TRUE.equals(named.ephemeral())
                 || view != null && view.ephemeral() && view.instance(named.ip(), named.port()) != null) {
-            throw new RegistryException(
-                    ErrorCode.INVALID_PARAMETER,
+            throw Fault.EPHEMERAL_INSTANCE.invalid(
                     "instance " + named + ": ephemeral (expected: a persistent one; stop its application, or drain it"
                             + " with PUT /v3/admin/ns/drain)");
         }

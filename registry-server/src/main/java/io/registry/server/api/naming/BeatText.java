@@ -3,6 +3,7 @@ package io.registry.server.api.naming;
 import io.registry.api.check.Names;
 import io.registry.api.error.RegistryException;
 import io.registry.api.model.Instance;
+import io.registry.server.core.model.Fault;
 import io.registry.server.http.JsonText;
 import io.registry.server.http.MetadataText;
 import io.registry.server.http.Params;
@@ -40,9 +41,9 @@ record BeatText(
         String ip = blankToNull(JsonText.scalar(beat, "ip"));
         String port = blankToNull(JsonText.scalar(beat, "port"));
         String cluster = blankToNull(JsonText.scalar(beat, "cluster"));
-        RejectedRequest.ifMalformed(Names.formatIp(ip));
-        RejectedRequest.ifMalformed(Names.formatPort(port));
-        RejectedRequest.ifMalformed(Names.formatCluster(cluster));
+        RejectedRequest.ifMalformed(Names.formatIp(ip), Fault.HOST);
+        RejectedRequest.ifMalformed(Names.formatPort(port), Fault.PORT);
+        RejectedRequest.ifMalformed(Names.formatCluster(cluster), Fault.CLUSTER_NAME);
         String weight = blankToNull(JsonText.scalar(beat, "weight"));
         String ephemeral = blankToNull(JsonText.scalar(beat, "ephemeral"));
         return new BeatText(

@@ -1,9 +1,9 @@
 package io.registry.server.api.naming;
 
 import io.registry.api.error.ErrorCode;
-import io.registry.api.error.RegistryException;
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.naming.ServiceMetadata;
 import io.registry.server.core.query.Discovery;
 import io.registry.server.core.service.ServiceView;
@@ -32,7 +32,10 @@ final class CatalogBodies {
     static ServiceView found(Discovery discovery, ServiceKey service) {
         ServiceView view = discovery.service(service);
         if (view == null) {
-            throw new RegistryException(ErrorCode.NOT_FOUND, "service " + service.groupedName() + " is not found!");
+            throw Fault.restore(
+                    ErrorCode.NOT_FOUND,
+                    "service " + service.groupedName() + " is not found!",
+                    Fault.kind(ErrorCode.SERVICE_NOT_FOUND));
         }
         return view;
     }

@@ -6,6 +6,7 @@ import io.registry.api.model.Instance;
 import io.registry.api.model.InstanceKey;
 import io.registry.api.model.ServiceKey;
 import io.registry.server.core.command.InstanceOperator;
+import io.registry.server.core.model.Fault;
 import io.registry.server.http.Access;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.JsonText;
@@ -104,8 +105,8 @@ final class MetadataBatch {
         String ip = JsonText.scalar(json, "ip");
         String port = JsonText.scalar(json, "port");
         String cluster = JsonText.scalar(json, "clusterName");
-        RejectedRequest.ifMalformed(Names.formatIp(ip));
-        RejectedRequest.ifMalformed(Names.formatPort(port));
+        RejectedRequest.ifMalformed(Names.formatIp(ip), Fault.HOST);
+        RejectedRequest.ifMalformed(Names.formatPort(port), Fault.PORT);
         return new InstanceKey(
                 ip == null ? "" : ip,
                 port == null || port.isEmpty() ? 0 : Integer.parseInt(port),
