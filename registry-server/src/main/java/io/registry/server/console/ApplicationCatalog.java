@@ -7,6 +7,7 @@ import io.registry.server.core.outage.Outages;
 import io.registry.server.core.service.ServiceManager;
 import io.registry.server.core.service.ServiceView;
 import io.registry.server.diagnostics.ApplicationNames;
+import io.registry.server.http.AddressSearch;
 import io.registry.server.http.SearchTerms;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -18,6 +19,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -64,6 +66,9 @@ record ApplicationCatalog(ServiceManager services, Outages outages) {
     private static final Comparator<Name> ORDER =
             Comparator.comparing(Name::namespaceId).thenComparing(Name::application);
 
+    /** An IP address, or its beginning. Only such a search scans all instances. */
+    private static final Pattern ADDRESS = Pattern.compile("\\d+\\.\\d[\\d.:]*|\\[?\\p{XDigit}*:\\p{XDigit}*:.*");
+
     /** Returns the applications that the instances of an interface name; none for another service. */
     static Set<String> ofInterface(ServiceView view) {
         return !Dubbo.isInterface(view.key())
@@ -86,16 +91,28 @@ record ApplicationCatalog(ServiceManager services, Outages outages) {
                 || of(service).stream().anyMatch(name -> search.match(service.name(), name, group, namespace));
     }
 
+    /** Returns the test for services that a search finds by the address of an instance. */
+    Predicate<ServiceKey> runningAt(SearchTerms search) {
+        AddressSearch wanted = new AddressSearch(search);
+        return search.terms().stream().noneMatch(ADDRESS.asMatchPredicate())
+                ? any -> false
+                : key -> services.viewOrAbsent(key).instances().stream()
+                        .anyMatch(
+                                each -> wanted.match(each.ip(), each.port(), each.address(), key.name(), key.group()));
+    }
+
     /** Returns the services of each application that a search finds by its name or by one of its services. */
     SortedMap<Name, List<ServiceKey>> group(Stream<ServiceKey> listed, SearchTerms search) {
         SortedMap<Name, List<ServiceKey>> groups = new TreeMap<>(ORDER);
         listed.forEach(key -> of(key).forEach(
                         name -> groups.computeIfAbsent(new Name(key.namespace(), name), any -> new ArrayList<>())
                                 .add(key)));
+        Predicate<ServiceKey> there = runningAt(search);
         groups.entrySet()
                 .removeIf(group -> group.getValue().stream()
-                        .noneMatch(key ->
-                                search.match(key.name(), group.getKey().application(), key.group(), key.namespace())));
+                        .noneMatch(key -> there.test(key)
+                                || search.match(
+                                        key.name(), group.getKey().application(), key.group(), key.namespace())));
         return groups;
     }
 

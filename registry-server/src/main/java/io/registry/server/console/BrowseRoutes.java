@@ -37,8 +37,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -62,14 +64,20 @@ final class BrowseRoutes {
 
     private record AtAddress(Page<InstanceRows.Row> instances, Page<Consumers.Row> subscriptions) {}
 
-    /** {@code applications} are those of subscribers, and {@code dubboApplications} those that register interfaces. */
+    /**
+     * {@code applications} are those of subscribers, and {@code dubboApplications} those that register interfaces. The
+     * counts are of all matches; those of entries are by namespace.
+     */
     private record Hits(
             List<ServiceName> services,
             Collection<String> addresses,
             List<String> applications,
             List<String> users,
             List<EntryName> entries,
-            @Nullable List<ApplicationCatalog.Name> dubboApplications) {}
+            @Nullable List<ApplicationCatalog.Name> dubboApplications,
+            int serviceCount,
+            int userCount,
+            Map<String, Long> entryCounts) {}
 
     /** {@code applications} is null if the user sees no Dubbo interface, so that there is nothing to group. */
     private record Grouped(@Nullable Page<ApplicationCatalog.Row> applications) {}
@@ -108,6 +116,9 @@ final class BrowseRoutes {
             Param.integer("port", "With ip, only this port; 0 means any.").orElse(0);
     private static final Param<String> CONSUMER =
             Param.text("consumer", "Only this application, IP address or client id.");
+    private static final Param.Given<Boolean> PARTLY = Param.bool(
+                    "partly", "The consumer may be a part of an application's name.")
+            .orElse(false);
     private static final Param<String> HELD_IP =
             Param.text("ip", "Only consumers whose acknowledged list has this address, or may still have it.");
     private static final Param<String> HELD_NETWORK =
@@ -171,7 +182,9 @@ final class BrowseRoutes {
         ServiceRow.State state = params.get(STATE);
         Function<ServiceKey, ServiceRow> row = key -> ServiceRow.of(services.viewOrAbsent(key), outages);
         List<ServiceKey> found = listed(namespace)
-                .filter(key -> applications.matches(listing.search(), key, key.group(), key.namespace()))
+                .filter(applications
+                        .runningAt(listing.search())
+                        .or(key -> applications.matches(listing.search(), key, key.group(), key.namespace())))
                 .filter(key -> application == null || applications.of(key).contains(application))
                 .filter(policy.readableServices(call.caller()))
                 // The list of services always asks for these, so spare it counting all instances.
@@ -275,8 +288,8 @@ final class BrowseRoutes {
         String target = client == null ? params.get(IP.required()) : client;
         List<InstanceRows.Row> rows =
                 client == null ? instances.at(target, params.get(PORT)) : instances.publishedBy(client);
-        Consumers.Merged subscriptions = consumers.find(new Consumers.Query(
-                null, null, target, null, null, false, false, ListQuery.FIRST, policy.readable(call.caller())));
+        Consumers.Merged subscriptions =
+                consumers.find(Consumers.Query.of(target, null, null, ListQuery.FIRST, policy.readable(call.caller())));
         Page<Consumers.Row> first = subscriptions.found().consumers();
         if (!policy.mayInspect(call.caller(), Resource.EVERYTHING)) {
             Predicate<ServiceKey> visible = policy.readableServices(call.caller());
@@ -298,6 +311,7 @@ final class BrowseRoutes {
                 .params(
                         ServiceScope.PARAMS,
                         CONSUMER,
+                        PARTLY,
                         HELD_IP,
                         PORT,
                         HELD_NETWORK,
@@ -337,8 +351,12 @@ final class BrowseRoutes {
                 held != null || area != null,
                 params.get(BEHIND),
                 params.get(Consumers.LISTING),
-                policy.readable(call.caller())));
-        return RecordJson.success(decides ? merged.withVerdict() : merged.found(), merged.unreachable());
+                policy.readable(call.caller()),
+                scope.name(),
+                params.get(PARTLY)));
+        Predicate<ServiceName> isEmpty = service ->
+                ServiceRow.of(services.viewOrAbsent(service.key()), outages).serving() == 0;
+        return RecordJson.success(decides ? merged.withVerdict(isEmpty) : merged.found(), merged.unreachable());
     }
 
     private static Consumers.@Nullable Area area(Params params) {
@@ -368,10 +386,12 @@ final class BrowseRoutes {
     private Response search(HttpCall call) {
         SearchTerms search = call.params().get(SEARCH);
         Principal caller = call.caller();
-        // Shortest first, so that an exact match is never crowded out.
-        List<ServiceName> named = listed(null)
+        List<ServiceKey> matching = listed(null)
                 .filter(key -> applications.matches(search, key, "", ""))
                 .filter(policy.readableServices(caller))
+                .toList();
+        // Shortest first, so that an exact match is never crowded out.
+        List<ServiceName> named = matching.stream()
                 .sorted(Comparator.comparingInt(key -> key.name().length()))
                 .limit(HITS_MAX)
                 .map(ServiceName::of)
@@ -392,23 +412,28 @@ final class BrowseRoutes {
                 ? policy.accounts().users().keySet().stream()
                         .filter(search::match)
                         .sorted()
-                        .limit(HITS_MAX)
                         .toList()
                 : List.of();
+        List<ConfigKey> entries = store.state().configuration().keySet().stream()
+                .filter(key -> search.match(key.dataId()))
+                .filter(policy.readableEntries(caller))
+                .toList();
         Hits hits = new Hits(
                 named,
                 seesAll ? addresses(search) : List.of(),
                 seesAll ? consumers.applications(search, unreachable) : List.of(),
-                users,
-                entries(search, caller),
-                providing.isEmpty() ? null : providing);
+                users.stream().limit(HITS_MAX).toList(),
+                first(entries),
+                providing.isEmpty() ? null : providing,
+                matching.size(),
+                users.size(),
+                entries.stream()
+                        .collect(Collectors.groupingBy(ConfigKey::namespace, TreeMap::new, Collectors.counting())));
         return RecordJson.success(hits, unreachable);
     }
 
-    private List<EntryName> entries(SearchTerms search, Principal caller) {
-        return store.state().configuration().keySet().stream()
-                .filter(key -> search.match(key.dataId()))
-                .filter(policy.readableEntries(caller))
+    private static List<EntryName> first(List<ConfigKey> entries) {
+        return entries.stream()
                 .sorted(Comparator.comparing((ConfigKey key) -> Dubbo.isGenerated(key.group(), key.dataId()))
                         .thenComparingInt(key -> key.dataId().length()))
                 .limit(HITS_MAX)

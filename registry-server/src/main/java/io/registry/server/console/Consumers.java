@@ -27,6 +27,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -67,6 +68,8 @@ final class Consumers {
      * @param area instead of {@code instance}
      * @param holdersOnly whether to omit subscriptions whose list certainly lacks it
      * @param readable what the caller may read
+     * @param name of the service, in any namespace and group
+     * @param partly whether {@code consumer} may be a part of an application's name
      */
     record Query(
             @Nullable String namespace,
@@ -77,11 +80,41 @@ final class Consumers {
             boolean holdersOnly,
             boolean behindOnly,
             ListQuery listing,
-            List<Grant> readable) {
+            List<Grant> readable,
+            @Nullable String name,
+            boolean partly) {
+
+        /** Selects the subscriptions of one consumer. */
+        static Query of(
+                String consumer,
+                @Nullable ServiceName service,
+                @Nullable Address instance,
+                ListQuery listing,
+                List<Grant> readable) {
+            return new Query(null, service, consumer, instance, null, false, false, listing, readable, null, false);
+        }
 
         Query head() {
             return new Query(
-                    namespace, service, consumer, instance, area, holdersOnly, behindOnly, listing.head(), readable);
+                    namespace,
+                    service,
+                    consumer,
+                    instance,
+                    area,
+                    holdersOnly,
+                    behindOnly,
+                    listing.head(),
+                    readable,
+                    name,
+                    partly);
+        }
+
+        boolean names(@Nullable String application) {
+            return application != null
+                    && consumer != null
+                    && (partly
+                            ? application.toLowerCase(Locale.ROOT).contains(consumer.toLowerCase(Locale.ROOT))
+                            : application.equals(consumer));
         }
     }
 
@@ -135,13 +168,14 @@ final class Consumers {
             DrainVerdict.@Nullable Misspelled misspelled) {
 
         /** Only for a query of holders. */
-        Found withVerdict() {
+        Found withVerdict(Predicate<ServiceName> isEmpty) {
             int excused = Stream.ofNullable(found.unconfirmed())
                     .flatMap(List::stream)
                     .filter(each -> each.reason().equals(Unconfirmed.LAST_INSTANCE))
                     .mapToInt(Unconfirmed::count)
                     .sum();
-            DrainVerdict verdict = DrainVerdict.of(found.consumers(), excused, unreachable, reconnecting, misspelled);
+            DrainVerdict verdict =
+                    DrainVerdict.of(found.consumers(), excused, isEmpty, unreachable, reconnecting, misspelled);
             return new Found(found.behind(), found.consumers(), found.unconfirmed(), verdict);
         }
     }
@@ -409,11 +443,13 @@ final class Consumers {
             String wanted = query.consumer();
             return (query.namespace() == null
                             || query.namespace().equals(state.service().namespace()))
+                    && (query.name() == null
+                            || query.name().equals(state.service().name()))
                     && (wanted == null
                             || isConsumer.test(who.ip())
-                            || wanted.equals(who.application())
+                            || query.names(who.application())
                             || wanted.equals(state.client().value())
-                            || wanted.equals(inferred(state, who)))
+                            || query.names(inferred(state, who)))
                     && (search.isEmpty()
                             || search.match(
                                     who.ip(),

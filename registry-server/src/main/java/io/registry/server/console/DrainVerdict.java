@@ -3,14 +3,21 @@ package io.registry.server.console;
 import io.registry.server.core.query.Page;
 import io.registry.server.diagnostics.ApplicationNames;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Whether the wait for a drain is over.
  *
  * @param obstacle why it is not, for people; absent if it is confirmed
+ * @param reason the same as a code: holders, emptied, unreachable, reconnecting or misspelled
+ * @param subject what the reason is about: an emptied service, a member, or the other spelling
  */
-record DrainVerdict(boolean confirmed, @Nullable String obstacle) {
+record DrainVerdict(
+        boolean confirmed,
+        @Nullable String obstacle,
+        @Nullable String reason,
+        @Nullable String subject) {
 
     /** A member of 1.7.0 neither drains nor finds an instance that has registered its address as {@code ip}. Goes in 2.1.0. */
     record Misspelled(String member, String ip) {}
@@ -19,36 +26,55 @@ record DrainVerdict(boolean confirmed, @Nullable String obstacle) {
      * Decides for the whole cluster.
      *
      * @param excused the holders to which no drain can send another list
+     * @param isEmpty whether a service has no serving instance
      * @param unreachable the members whose subscribers are unknown
      * @param reconnecting the members whose subscribers may be between two connections
      */
     static DrainVerdict of(
             Page<Consumers.Row> holders,
             int excused,
+            Predicate<ServiceName> isEmpty,
             List<String> unreachable,
             List<String> reconnecting,
             @Nullable Misspelled misspelled) {
         if (holders.totalCount() > excused) {
-            String example = holders.pageItems().stream()
-                    .findFirst()
-                    .map(row -> ", such as " + ApplicationNames.withAddress(row.shownName(), row.ip()) + " for "
-                            + row.service().serviceName())
-                    .orElse("");
-            return new DrainVerdict(false, "subscribers that have it: " + holders.totalCount() + example);
+            String count = "subscribers that have it: " + holders.totalCount();
+            if (holders.pageItems().isEmpty()) {
+                return new DrainVerdict(false, count, "holders", null);
+            }
+            Consumers.Row first = holders.pageItems().get(0);
+            String service = first.service().serviceName();
+            String text = count + ", such as " + ApplicationNames.withAddress(first.shownName(), first.ip()) + " for "
+                    + service;
+            // Those that are behind come first. The others have acknowledged all that they will get.
+            return first.behindSeconds() == null && first.holds() == null && isEmpty.test(first.service())
+                    ? new DrainVerdict(
+                            false,
+                            text + "; it may ignore the empty list, so start another instance",
+                            "emptied",
+                            service)
+                    : new DrainVerdict(false, text, "holders", null);
         }
         if (!unreachable.isEmpty()) {
-            return new DrainVerdict(false, "no answer from the member " + unreachable.get(0));
+            String member = unreachable.get(0);
+            return new DrainVerdict(false, "no answer from the member " + member, "unreachable", member);
         }
         if (!reconnecting.isEmpty()) {
+            String member = reconnecting.get(0);
             return new DrainVerdict(
-                    false, "subscribers of the member " + reconnecting.get(0) + " may still be reconnecting");
+                    false,
+                    "subscribers of the member " + member + " may still be reconnecting",
+                    "reconnecting",
+                    member);
         }
         if (misspelled != null) {
             return new DrainVerdict(
                     false,
                     "the member " + misspelled.member() + " is not upgraded yet, and knows the address only as "
-                            + misspelled.ip());
+                            + misspelled.ip(),
+                    "misspelled",
+                    misspelled.ip());
         }
-        return new DrainVerdict(true, null);
+        return new DrainVerdict(true, null, null, null);
     }
 }

@@ -86,6 +86,8 @@ final class ExplainRoutes {
     /**
      * Without an address, {@code shown} says whether the consumer has an instance to call. If it has none, the last two
      * are the services of that name in other namespaces or groups: those with instances, and those that it subscribes to.
+     *
+     * @param lastServing whether the address serves, and no other does; null without an address
      */
     private record Explanation(
             boolean shown,
@@ -93,6 +95,7 @@ final class ExplainRoutes {
             String text,
             InstanceRows.@Nullable Row instance,
             Consumers.@Nullable Row subscription,
+            @Nullable Boolean lastServing,
             @Nullable List<ServiceName> registeredElsewhere,
             @Nullable List<ServiceName> subscribedElsewhere) {}
 
@@ -151,15 +154,17 @@ final class ExplainRoutes {
         if (params.get(IP) == null && params.text(PORT.name()) == null) {
             return explainService(call, service);
         }
-        Finding found =
-                find(call, service, new Consumers.Address(params.get(IP.required()), params.get(PORT.required())));
-        return respond(found, found.reason().shown, found.text(), null, null);
+        Consumers.Address address = new Consumers.Address(params.get(IP.required()), params.get(PORT.required()));
+        Finding found = find(call, service, address);
+        boolean last = services.viewOrAbsent(service).isEmptiedBy(address.matcher());
+        return respond(found, found.reason().shown, found.text(), last, null, null);
     }
 
     private static Response respond(
             Finding found,
             boolean shown,
             String text,
+            @Nullable Boolean lastServing,
             @Nullable List<ServiceName> registered,
             @Nullable List<ServiceName> subscribed) {
         String name = found.reason().name().toLowerCase(Locale.ROOT).replace('_', '-');
@@ -170,6 +175,7 @@ final class ExplainRoutes {
                         text,
                         found.instance(),
                         found.subscription().row(),
+                        lastServing,
                         registered,
                         subscribed),
                 found.subscription().unreachable());
@@ -192,7 +198,7 @@ final class ExplainRoutes {
                         ? name + " has no instance."
                         : name + " has " + callable + " of " + view.size() + " instances to call. " + found.text());
         if (callable > 0 && found.reason().takesCalls()) {
-            return respond(found, true, text.toString(), null, null);
+            return respond(found, true, text.toString(), null, null, null);
         }
         Predicate<ServiceKey> readable = policy.readableServices(call.caller());
         Predicate<ServiceKey> other =
@@ -204,7 +210,7 @@ final class ExplainRoutes {
         List<ServiceName> subscribed = first(subscriptionsLike(call, service).filter(other));
         subscribed.forEach(each ->
                 text.append(" The consumer subscribes to ").append(place(each)).append('.'));
-        return respond(found, false, text.toString(), registered, subscribed);
+        return respond(found, false, text.toString(), null, registered, subscribed);
     }
 
     /** Returns services that the consumer subscribes to, among them those of this name. */
@@ -215,8 +221,7 @@ final class ExplainRoutes {
         }
         ListQuery named = new ListQuery(
                 new SearchTerms(List.of(service.name().toLowerCase(Locale.ROOT))), "", 1, Paging.SIZE_MAX);
-        Consumers.Query query = new Consumers.Query(
-                null, null, consumer, null, null, false, false, named, policy.readable(call.caller()));
+        Consumers.Query query = Consumers.Query.of(consumer, null, null, named, policy.readable(call.caller()));
         return consumers.find(query).found().consumers().pageItems().stream()
                 .map(row -> row.service().key());
     }
@@ -242,16 +247,8 @@ final class ExplainRoutes {
         if (consumer == null) {
             return new Subscription(null, asked, List.of());
         }
-        Consumers.Merged found = consumers.find(new Consumers.Query(
-                null,
-                ServiceName.of(service),
-                consumer,
-                address,
-                null,
-                false,
-                false,
-                ListQuery.FIRST,
-                policy.readable(call.caller())));
+        Consumers.Merged found = consumers.find(Consumers.Query.of(
+                consumer, ServiceName.of(service), address, ListQuery.FIRST, policy.readable(call.caller())));
         // Of several subscriptions, explain one that is behind, or else one that has the instance.
         Consumers.Row chosen = found.found().consumers().pageItems().stream()
                 .min(Comparator.comparing((Consumers.Row row) -> row.behindSeconds() == null)

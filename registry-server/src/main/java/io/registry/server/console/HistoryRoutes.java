@@ -42,6 +42,7 @@ final class HistoryRoutes {
     private static final int REWIND_SCANS_MAX = 16;
 
     private static final Pattern CURSOR = Pattern.compile("(.{1,300})~(\\d{1,18})");
+    private static final Pattern SYNONYM_LINES = Pattern.compile("(?:\\S{1,100}+ .{1,100}+(?:\\n|$)){1,200}");
     private static final Comparator<RewindRow> BY_ADDRESS = Comparator.comparing(RewindRow::ip)
             .thenComparingInt(RewindRow::port)
             .thenComparing(RewindRow::clusterName)
@@ -61,6 +62,17 @@ final class HistoryRoutes {
     private static final Param.Given<Boolean> FOLD = Param.bool(
                     "fold", "Leaves out Dubbo's writes of its generated entries, and counts those that the page skips.")
             .orElse(false);
+    private static final Param<Map<String, List<String>>> SYNONYMS = Param.text(
+                    "synonyms",
+                    "Lines such as 'removed gone|*': this word of the search also finds the entries whose"
+                            + " kind|cause|detail fits the pattern.")
+            .where(
+                    text -> SYNONYM_LINES.matcher(text).matches(),
+                    "up to 200 lines, each with a word and a pattern of up to 100 characters")
+            .map(text -> text.lines()
+                    .map(line -> line.split(" ", 2))
+                    .collect(Collectors.groupingBy(
+                            line -> line[0], Collectors.mapping(line -> line[1], Collectors.toList()))));
     private static final Param.Given<Integer> LIMIT = PageParams.positive(
                     Param.integer("limit", "Entries per page; more than " + Paging.SIZE_MAX + " count as that many."))
             .orElse(50);
@@ -111,7 +123,7 @@ final class HistoryRoutes {
         return Operation.of(
                         "Lists the audit logs of all members, merged, newest first.",
                         routes.limitedAcrossMembers(this::history))
-                .params(ServiceScope.PARAMS, IP, PORT, AuditParams.KIND, DETAIL, SearchTerms.PARAM)
+                .params(ServiceScope.PARAMS, IP, PORT, AuditParams.KIND, DETAIL, SearchTerms.PARAM, SYNONYMS)
                 .params(AuditParams.FROM, AuditParams.TO, AUDIT, FOLD, Access.VISIBLE, LIMIT, BEFORE)
                 .returns(History.class);
     }
@@ -134,7 +146,9 @@ final class HistoryRoutes {
                 params.get(AUDIT),
                 policy.readable(call.caller()),
                 limit,
-                params.get(FOLD));
+                params.get(FOLD),
+                scope.name(),
+                params.get(SYNONYMS));
         Map<String, Long> cursors = cursors(params.get(BEFORE));
         ClusterCalls.Results<MemberHistory.Part> results = parts.apply(new Query(filter, cursors));
         HistoryMerge merge = new HistoryMerge(results.byMember());

@@ -1,12 +1,18 @@
 package io.registry.server.console;
 
+import io.registry.api.model.Instance;
+import io.registry.api.model.ServiceKey;
 import io.registry.distro.model.ClientId;
 import io.registry.server.audit.AuditEntry;
 import io.registry.server.audit.AuditLog;
+import io.registry.server.auth.Glob;
 import io.registry.server.auth.Grant;
 import io.registry.server.auth.Resource;
 import io.registry.server.core.command.ClientCatalog;
 import io.registry.server.core.model.Dubbo;
+import io.registry.server.core.model.naming.Drain;
+import io.registry.server.core.model.naming.InstanceOverride;
+import io.registry.server.core.service.Drains;
 import io.registry.server.core.service.ServiceManager;
 import io.registry.server.diagnostics.RecentChanges;
 import io.registry.server.http.AddressSearch;
@@ -14,6 +20,7 @@ import io.registry.server.http.HttpCall;
 import io.registry.server.http.SearchTerms;
 import io.registry.server.net.ip.Spellings;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -22,6 +29,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +49,8 @@ final class MemberHistory {
 
     private static final Pattern ENTRY_IN_DETAIL =
             Pattern.compile("(?:outcome unknown: \\w+ )?([^ =@]+)@@([^ @]+)@@(\\S+)");
+
+    private static final Pattern AREA_IN_DETAIL = Pattern.compile("id=(network|zone):.* \\1=(.+)");
 
     /** The calls of Dubbo's clients. The console and the command line use others, so their changes stay in sight. */
     private static final Set<String> CLIENT_WRITES =
@@ -70,6 +80,8 @@ final class MemberHistory {
      * @param audit whether to include callers, the parameters of their calls, and calls that concern no instance
      * @param readable what the caller may read
      * @param fold whether to count Dubbo's writes of its generated entries instead of listing them
+     * @param name of the service, in any namespace and group
+     * @param synonyms for words of the search, patterns of {@code kind|cause|detail} that count as having the word
      */
     record Filter(
             @Nullable String namespace,
@@ -84,7 +96,9 @@ final class MemberHistory {
             boolean audit,
             List<Grant> readable,
             int limit,
-            boolean fold) {
+            boolean fold,
+            @Nullable String name,
+            @Nullable Map<String, List<String>> synonyms) {
 
         boolean permits(Event event) {
             if (audit) {
@@ -182,6 +196,11 @@ final class MemberHistory {
         final Predicate<String> isSought;
         final AddressSearch search;
         final long known;
+        final Map<String, String> words = new HashMap<>();
+
+        @Nullable
+        List<Instance> there;
+
         long newest = -1;
         long reachedMillis;
         boolean reachedKnown;
@@ -214,7 +233,8 @@ final class MemberHistory {
                     && entry.atMillis() >= filter.fromMillis()
                     && entry.atMillis() < filter.toMillis()
                     && isInScope(entry)
-                    && isSought.test(entry.ip())
+                    && (filter.name() == null || filter.name().equals(entry.service()))
+                    && (isSought.test(entry.ip()) || drainsSought(entry))
                     && (filter.port() == 0 || entry.spansPorts() || filter.port() == entry.port())
                     && (filter.kind() == null
                             || filter.kind().equals(entry.kind().externalName()))
@@ -228,10 +248,56 @@ final class MemberHistory {
             }
             if (entry.kind() == AuditEntry.Kind.DRAINED || entry.kind() == AuditEntry.Kind.DRAIN_ENDED) {
                 // A drain names no service, so go by the service's present addresses.
+                Drains area = areaOf(entry);
                 return services.viewOrAbsent(service.key()).instances().stream()
-                        .anyMatch(new Consumers.Address(entry.ip(), entry.port()).matcher());
+                        .anyMatch(
+                                area == null
+                                        ? new Consumers.Address(entry.ip(), entry.port()).matcher()
+                                        : area::covers);
             }
             return service.equals(serviceOf(entry));
+        }
+
+        /** Whether this is the drain of a network or zone that the address is in now. */
+        private boolean drainsSought(AuditEntry entry) {
+            Drains area = areaOf(entry);
+            String ip = filter.ip();
+            if (area == null || ip == null) {
+                return false;
+            }
+            if (there == null) {
+                Predicate<Instance> at = new Consumers.Address(ip, filter.port()).matcher();
+                there = services.servicesWith(at).stream()
+                        .flatMap(key -> services.viewOrAbsent(key).instances().stream())
+                        .filter(at)
+                        .toList();
+            }
+            return !area.concerning(ip, there).isEmpty();
+        }
+
+        private @Nullable Drains areaOf(AuditEntry entry) {
+            Matcher area = entry.spansPorts() ? AREA_IN_DETAIL.matcher(entry.detail()) : null;
+            if (area == null || !area.matches()) {
+                return null;
+            }
+            boolean zone = area.group(1).equals("zone");
+            Drain drain = new Drain(
+                    "past", List.of(), InstanceOverride.NEVER, zone ? "" : area.group(2), zone ? area.group(2) : "");
+            return new Drains(List.of(drain), services.zones());
+        }
+
+        /** Returns the words of the search that stand for something in an entry. */
+        private String wordsFor(AuditEntry.Kind kind, String cause, String detail) {
+            Map<String, List<String>> synonyms = filter.synonyms();
+            return synonyms == null
+                    ? ""
+                    : words.computeIfAbsent(
+                            kind.externalName() + "|" + cause + "|" + detail,
+                            text -> synonyms.entrySet().stream()
+                                    .filter(word ->
+                                            word.getValue().stream().anyMatch(pattern -> Glob.fits(pattern, text)))
+                                    .map(Map.Entry::getKey)
+                                    .collect(Collectors.joining(" ")));
         }
 
         /** A call that names no service has its namespace in its detail, as a parameter or in the key of an entry. */
@@ -269,6 +335,8 @@ final class MemberHistory {
                             entry.ip(),
                             entry.port(),
                             entry.service(),
+                            entry.group().equals(ServiceKey.DEFAULT_GROUP) ? "" : entry.group(),
+                            wordsFor(entry.kind(), cause, detail),
                             entry.ip() + ":" + entry.port(),
                             entry.client(),
                             cause,

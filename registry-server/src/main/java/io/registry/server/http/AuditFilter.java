@@ -1,6 +1,7 @@
 package io.registry.server.http;
 
 import io.registry.api.error.ErrorCode;
+import io.registry.api.error.RegistryException;
 import io.registry.server.audit.WriteOutcomes;
 import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.Attempt;
@@ -11,8 +12,11 @@ import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.event.RegistryEvent;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends operator changes, backup downloads and failed logins to the audit log. Changes by clients are audited where they
@@ -76,6 +80,9 @@ public final class AuditFilter implements CallListener {
             "action");
 
     private static final int VALUE_MAX = 200;
+
+    /** A value that a reader would take for a quoted one, or for several parameters, is quoted. */
+    private static final Pattern AMBIGUOUS = Pattern.compile("^\"| \\w+=");
 
     private final AccessPolicy policy;
     private final Consumer<? super RegistryEvent> record;
@@ -149,11 +156,28 @@ public final class AuditFilter implements CallListener {
     private static String detail(Params params) {
         List<String> parts = new ArrayList<>();
         for (String name : RECORDED) {
-            String value = params.text(name);
-            if (value != null) {
-                parts.add(name + "=" + UntrustedText.truncate(value, VALUE_MAX));
+            add(parts, name, params.text(name));
+        }
+        String checker = params.text("healthChecker");
+        try {
+            Map<String, @Nullable Object> check = checker == null ? null : JsonText.object("healthChecker", checker);
+            if (check != null) {
+                add(parts, "checkType", JsonText.scalar(check, "type"));
+                String path = JsonText.scalar(check, "path");
+                // A query may hold a secret.
+                add(parts, "checkPath", path == null ? null : path.split("\\?", 2)[0]);
             }
+        } catch (RegistryException malformed) {
+            add(parts, "checkType", "malformed");
         }
         return String.join(" ", parts);
+    }
+
+    private static void add(List<String> parts, String name, @Nullable String value) {
+        if (value != null) {
+            String text = UntrustedText.truncate(value, VALUE_MAX);
+            boolean quoted = AMBIGUOUS.matcher(text).find();
+            parts.add(name + "=" + (quoted ? '"' + text.replace("\\", "\\\\").replace("\"", "\\\"") + '"' : text));
+        }
     }
 }

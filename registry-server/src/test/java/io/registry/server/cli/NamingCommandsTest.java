@@ -82,6 +82,7 @@ class NamingCommandsTest {
 
         assertThat(shell.ok("disable G1@@orders 127.61.0.2:80")).contains("override disables it");
         shell.run("explain G1@@orders 127.61.0.2:80").is(1);
+        assertThat(shell.run("disable G1@@orders 127.61.0.2:80").is(0).err()).doesNotContain("no other serving");
         shell.run("disable G1@@orders 127.61.0.2:81").is(2);
         shell.ok("enable G1@@orders 127.61.0.2:80");
 
@@ -221,6 +222,8 @@ class NamingCommandsTest {
                         .err())
                 .contains("minPercent", "101");
         shell.run("traffic set G1@@orders --min-percent 50").is(2);
+        assertThat(shell.run("traffic set G1@@ordres").is(0).err()).contains("there is no such service");
+        shell.ok("traffic unset G1@@ordres");
 
         shell.ok("traffic unset G1@@orders");
         shell.ok("traffic unset-default");

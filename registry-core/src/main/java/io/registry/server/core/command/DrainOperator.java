@@ -7,7 +7,6 @@ import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.port.DistroClock;
 import io.registry.server.core.client.EurekaMark;
-import io.registry.server.core.model.Dubbo;
 import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.naming.Drain;
 import io.registry.server.core.model.naming.InstanceOverride;
@@ -137,8 +136,7 @@ public final class DrainOperator {
      * The effect that a drain would have now.
      *
      * @param instances all at the target, including those that are already disabled
-     * @param emptiedCount the services that have a healthy, enabled instance and would have none, except the records of
-     *     Dubbo's consumers
+     * @param emptiedCount the services that it {@linkplain ServiceView#isEmptiedBy empties}
      * @param emptied the first of those, in order
      */
     public record Preview(int instances, int services, int emptiedCount, List<ServiceKey> emptied) {}
@@ -168,13 +166,12 @@ public final class DrainOperator {
         List<ServiceKey> emptied = new ArrayList<>();
         // An override can move an instance into a zone, so there its registration does not tell.
         for (ServiceKey key : services.servicesWith(target instanceof OfZone ? instance -> true : drain::covers)) {
-            List<Instance> all = services.viewOrAbsent(key).instancesWithReplicas();
-            int covered = (int) all.stream().filter(drain::covers).count();
+            ServiceView view = services.viewOrAbsent(key);
+            int covered = (int)
+                    view.instancesWithReplicas().stream().filter(drain::covers).count();
             instances += covered;
             affected += Math.min(covered, 1);
-            List<Instance> usable =
-                    all.stream().filter(ServiceView::takesTraffic).toList();
-            if (!usable.isEmpty() && usable.stream().allMatch(drain::covers) && !Dubbo.isConsumerRecord(key)) {
+            if (view.isEmptiedBy(drain::covers)) {
                 emptiedCount++;
                 if (emptied.size() < EMPTIED_MAX) {
                     emptied.add(key);

@@ -188,7 +188,7 @@ public sealed interface NamingCommand extends PersistentCommand {
                     editor.setOverride(service, each.target(), null);
                 }
             }
-            return editor.serviceChange(service);
+            return editor.serviceChange(service).because(PersistentChange.Cause.OVERRIDES_OVER);
         }
     }
 

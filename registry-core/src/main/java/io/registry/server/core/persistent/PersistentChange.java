@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  * @param overrides the targets of the only affected overrides; null if any override and any instance may be affected
  * @param restored whether the change was committed earlier and this member is replaying it
  * @param configs the affected configuration entries
- * @param deletion whether an operator has deleted the service
  */
 public record PersistentChange(
         @Nullable ServiceKey service,
@@ -24,7 +23,16 @@ public record PersistentChange(
         @Nullable List<OverrideTarget> overrides,
         boolean restored,
         List<ConfigChange> configs,
-        boolean deletion) {
+        Cause cause) {
+
+    /** What tells some changes from the others. */
+    public enum Cause {
+        OTHER,
+        /** An operator has deleted the service. */
+        DELETION,
+        /** The leader has found that overrides have expired, or lost their instance. */
+        OVERRIDES_OVER
+    }
 
     /** A change outside the stored services and configuration entries. Listeners find it in the store. */
     public static final PersistentChange ELSEWHERE = new PersistentChange(null, null, null);
@@ -32,15 +40,15 @@ public record PersistentChange(
     /** A change of one instance, or of anything in the service if {@code address} is null. */
     public PersistentChange(
             @Nullable ServiceKey service, PersistentState.@Nullable Service after, @Nullable String address) {
-        this(service, after, address, address == null ? null : List.of(), false, List.of(), false);
+        this(service, after, address, address == null ? null : List.of(), false, List.of(), Cause.OTHER);
     }
 
     public PersistentChange asRestored() {
-        return new PersistentChange(service, after, address, overrides, true, configs, deletion);
+        return new PersistentChange(service, after, address, overrides, true, configs, cause);
     }
 
-    PersistentChange asDeletion() {
-        return new PersistentChange(service, after, address, overrides, restored, configs, true);
+    PersistentChange because(Cause given) {
+        return new PersistentChange(service, after, address, overrides, restored, configs, given);
     }
 
     static PersistentChange of(ConfigChange change) {
@@ -48,6 +56,6 @@ public record PersistentChange(
     }
 
     static PersistentChange of(List<ConfigChange> changes) {
-        return new PersistentChange(null, null, null, null, false, changes, false);
+        return new PersistentChange(null, null, null, null, false, changes, Cause.OTHER);
     }
 }

@@ -110,7 +110,8 @@ final class StateEditor {
 
     /** Returns a change of the service's settings, and of the overrides edited so far. */
     PersistentChange serviceChange(ServiceKey key) {
-        return new PersistentChange(key, state.services().get(key), null, editedOverrides, false, List.of(), false);
+        return new PersistentChange(
+                key, state.services().get(key), null, editedOverrides, false, List.of(), PersistentChange.Cause.OTHER);
     }
 
     PersistentChange setInstance(ServiceKey key, String address, @Nullable Instance instance) {
@@ -127,7 +128,7 @@ final class StateEditor {
         putService(
                 key,
                 new PersistentState.Service(metadata, service.instances(), service.clusters(), service.overrides()));
-        return metadata == null ? serviceChange(key).asDeletion() : serviceChange(key);
+        return metadata == null ? serviceChange(key).because(PersistentChange.Cause.DELETION) : serviceChange(key);
     }
 
     PersistentChange setCluster(ServiceKey key, String name, @Nullable ClusterConfig config) {

@@ -6,6 +6,7 @@ import io.registry.server.core.event.EventBus;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.model.naming.InstanceOverride;
 import io.registry.server.core.model.naming.OverrideTarget;
+import io.registry.server.core.persistent.PersistentChange;
 import java.util.Collection;
 import java.util.Locale;
 import java.util.Map;
@@ -18,6 +19,9 @@ import org.pcollections.TreePMap;
  */
 record OverridesInForce(EventBus events, DistroClock clock) {
 
+    /** The leader's clock may be ahead by this much before that is reported as a problem. */
+    private static final long SKEW_MILLIS = 5_000;
+
     /**
      * Returns the overrides in force, with those of the targets brought up to date. The others are not checked for
      * expiry: there may be many, and {@link OverrideWatch} does that.
@@ -26,7 +30,8 @@ record OverridesInForce(EventBus events, DistroClock clock) {
             ServiceKey key,
             TreePMap<OverrideTarget, InstanceOverride> inForce,
             Collection<OverrideTarget> targets,
-            Map<OverrideTarget, InstanceOverride> stored) {
+            Map<OverrideTarget, InstanceOverride> stored,
+            PersistentChange.Cause cause) {
         long wallMillis = clock.wallMillis();
         TreePMap<OverrideTarget, InstanceOverride> updated = inForce;
         for (OverrideTarget target : targets) {
@@ -42,9 +47,20 @@ record OverridesInForce(EventBus events, DistroClock clock) {
                         target.ip(),
                         target.port(),
                         target.cluster(),
-                        before.isExpired(wallMillis) ? "expired" : "removed"));
+                        before.isExpired(wallMillis) ? "expired" : why(target, before, cause)));
             }
         }
         return updated;
+    }
+
+    private String why(OverrideTarget target, InstanceOverride ended, PersistentChange.Cause cause) {
+        return switch (cause) {
+            case OTHER -> "removed";
+            case DELETION -> "service-deleted";
+            case OVERRIDES_OVER ->
+                target.lifeline() == null || ended.isExpired(clock.wallMillis() + SKEW_MILLIS)
+                        ? "expired"
+                        : "unregistered";
+        };
     }
 }

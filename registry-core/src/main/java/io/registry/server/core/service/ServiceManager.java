@@ -517,7 +517,7 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
             }
             return;
         }
-        if (change.deletion()) {
+        if (change.cause() == PersistentChange.Cause.DELETION) {
             deletions.accept(key);
         }
         PersistentState.Service all = change.after() == null ? PersistentState.Service.EMPTY : change.after();
@@ -540,8 +540,8 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
                 metadata != null ? metadata.ephemeral() : all.instances().isEmpty();
         ServiceEntry entry = entry(key, ephemeral);
         ServiceState state = entry.state();
-        PersistentState.Service stored =
-                all.withOverrides(overrides.updated(key, state.stored().overrides(), targets, all.overrides()));
+        PersistentState.Service stored = all.withOverrides(
+                overrides.updated(key, state.stored().overrides(), targets, all.overrides(), change.cause()));
         TreePMap<String, InstanceBytes> persistent = state.persistent();
         int before = persistent.size();
         List<InstanceBytes> arrived = new ArrayList<>();
@@ -657,8 +657,8 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
                 .map(Map.Entry::getKey)
                 .toList();
         if (!expired.isEmpty()) {
-            PersistentState.Service stored =
-                    state.stored().withOverrides(overrides.updated(key, before, expired, Map.of()));
+            PersistentState.Service stored = state.stored()
+                    .withOverrides(overrides.updated(key, before, expired, Map.of(), PersistentChange.Cause.OTHER));
             publish(
                     entry,
                     new ServiceState(

@@ -8,6 +8,7 @@ import io.registry.server.core.client.EurekaMark;
 import io.registry.server.core.client.HeartbeatIds;
 import io.registry.server.core.client.InstanceBytes;
 import io.registry.server.core.client.Published;
+import io.registry.server.core.model.Dubbo;
 import io.registry.server.core.model.naming.ClusterConfig;
 import io.registry.server.core.model.naming.ServiceMetadata;
 import io.registry.server.core.model.naming.TrafficRule;
@@ -101,6 +102,14 @@ public final class ServiceView {
     /** Returns whether consumers would choose an instance. */
     public static boolean takesTraffic(Instance instance) {
         return instance.enabled() && instance.healthy() && instance.weight() > 0;
+    }
+
+    /** Whether the service takes calls now, and would take none without these instances. Nobody calls Dubbo's consumers. */
+    public boolean isEmptiedBy(Predicate<Instance> withdrawn) {
+        List<Instance> serving = instancesWithReplicas().stream()
+                .filter(ServiceView::takesTraffic)
+                .toList();
+        return !serving.isEmpty() && serving.stream().allMatch(withdrawn) && !Dubbo.isConsumerRecord(key);
     }
 
     public ServiceKey key() {

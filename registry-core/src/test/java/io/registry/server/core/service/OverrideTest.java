@@ -75,8 +75,8 @@ class OverrideTest {
         assertThat(weight(core)).isEqualTo(1);
         assertThat(core.store.state().service(orders).overrides()).isEmpty();
         assertThat(ends)
-                .containsExactly(
-                        new RegistryEvent.OverrideEnded(orders, "incarnation", "10.0.0.1", 80, "DEFAULT", "removed"));
+                .containsExactly(new RegistryEvent.OverrideEnded(
+                        orders, "incarnation", "10.0.0.1", 80, "DEFAULT", "unregistered"));
     }
 
     @Test

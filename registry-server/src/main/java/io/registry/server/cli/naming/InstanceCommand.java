@@ -145,7 +145,8 @@ public abstract class InstanceCommand extends ServiceCommand {
                             && row.at("/shown/weight").asDouble(0) > 0)
                     .filter(row -> !Address.of(row).isSameAs(target))
                     .count();
-            if (others == 0) {
+            // A server of 1.7.0 does not say it. That default goes in 2.1.0.
+            if (known.path("lastServing").asBoolean(others == 0)) {
                 Withdrawal.warnOfEmptied(terminal, known.at("/instance/service"));
             }
             if (withdrawal.dryRun) {

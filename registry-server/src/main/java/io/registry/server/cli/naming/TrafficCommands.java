@@ -11,6 +11,7 @@ import io.registry.server.cli.shell.Terminal;
 import io.registry.server.cli.shell.UsageError;
 import io.registry.server.remote.Call;
 import io.registry.server.remote.Json;
+import io.registry.server.remote.RemoteException;
 import io.registry.server.remote.RemoteServer;
 import java.io.IOException;
 import java.util.List;
@@ -164,10 +165,16 @@ public final class TrafficCommands {
         @Override
         public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
             Call call = rule.addTo(about(terminal, "PUT", TrafficCommands.PATH));
-            return printSet(
-                    terminal,
-                    format,
-                    options.connectToChange(terminal, namespace).call(call));
+            RemoteServer server = options.connectToChange(terminal, namespace);
+            JsonNode set = server.call(call);
+            try {
+                if (isAbsent(terminal, server)) {
+                    terminal.note("the rule is stored, and applies once the service exists");
+                }
+            } catch (RemoteException e) {
+                terminal.note("done, but the service could not be read: " + e.getMessage());
+            }
+            return printSet(terminal, format, set);
         }
     }
 
