@@ -10,6 +10,8 @@ import {link, splitAddress} from './route.js';
 import {t} from './text.js';
 import {icon, loaded, valueOf} from './ui.js';
 
+/** Of each kind. The server does not count addresses and applications. */
+const HITS_MAX = 8;
 /** An address that has left has no hit, but may still have consumers and a history. */
 const ADDRESS = /^(\d+(\.\d+){3}(:\d+)?|\[?[\da-f]*:[\da-f]*:[\da-f:.]*(%[\w.~-]+)?(\](:\d+)?)?)$/i;
 
@@ -60,7 +62,8 @@ export function openSearch() {
   const place = ({namespaceId, groupName}) => `${namespaceName(namespaceId)} / ${groupName}`;
 
   /** @param {Responses['admin/ns/search']} found */
-  function hits({services, entries = [], addresses, applications, users, dubboApplications = []}) {
+  function hits(found) {
+    const {services, entries = [], addresses, applications, users, dubboApplications = []} = found;
     const everywhere = {namespaceId: may('discover', 'services') ? '' : undefined};
     const at = {...everywhere, ...splitAddress(text)};
     const about = [
@@ -75,12 +78,34 @@ export function openSearch() {
         hit('services', each.application, t('applicationIn', namespaceName(each.namespaceId)), link('services', each)),
       ),
       ...services.map(each => hit('services', each.serviceName, place(each), link('service', each))),
+      found.serviceCount > services.length &&
+        hit(
+          'search',
+          t('showAll', found.serviceCount),
+          t('services'),
+          link('services', {namespaceId: '', search: text, flat: true}),
+        ),
       ...entries.map(each => hit('configuration', each.dataId, place(each), link('entry', each))),
+      ...Object.entries(found.entryCounts)
+        .filter(([id, total]) => total > entries.filter(each => each.namespaceId === id).length)
+        .map(([namespaceId, total]) =>
+          hit(
+            'search',
+            t('showAll', total),
+            `${t('configuration')} / ${namespaceName(namespaceId)}`,
+            link('configuration', {namespaceId, search: text, generated: true}),
+          ),
+        ),
       ...addresses.filter(ip => ip !== text).map(ip => hit('address', ip, t('address'), link('address', {ip}))),
+      addresses.length === HITS_MAX && hit('search', t('allMatches'), t('hosts'), link('address', {hosts: text})),
       ...applications.map(consumer =>
         hit('consumers', consumer, t('application'), link('consumers', {...everywhere, consumer})),
       ),
+      applications.length === HITS_MAX &&
+        hit('search', t('allMatches'), t('consumers'), link('consumers', {...everywhere, consumer: text})),
       ...users.map(search => hit('user', search, t('user'), link('access', {user: search}))),
+      found.userCount > users.length &&
+        hit('search', t('showAll', found.userCount), t('tab.users'), link('access', {tab: 'users', search: text})),
     ].filter(Boolean);
     return all.length
       ? html`<ul class="hits">

@@ -49,6 +49,12 @@ export function term(family, value = '', otherwise = value) {
   return texts[`${family}.${value}`] ?? otherwise;
 }
 
+/** Returns the values of the API that have a text, each with it. @param {string} family */
+export const terms = family =>
+  Object.entries(texts).flatMap(([key, text]) =>
+    key.startsWith(`${family}.`) ? [[key.slice(family.length + 1), text]] : [],
+  );
+
 /** @param {number} value */
 export function count(value) {
   return numbers.format(value);

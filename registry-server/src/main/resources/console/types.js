@@ -49,7 +49,8 @@
  * @typedef {{
  *   'admin/ns/search': {services: Service[], addresses: string[], applications: string[], users: string[],
  *     entries?: {namespaceId: string, groupName: string, dataId: string}[],
- *     dubboApplications?: {namespaceId: string, application: string}[]},
+ *     dubboApplications?: {namespaceId: string, application: string}[], serviceCount: number,
+ *     userCount: number, entryCounts: Record<string, number>},
  *   'admin/ns/history': History,
  *   'admin/ns/history/service': {complete: boolean,
  *     instances: Page<{ip: string, port: number, clusterName: string, clientId: string, healthy?: boolean}>},

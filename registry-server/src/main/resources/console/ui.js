@@ -317,9 +317,16 @@ export function choice(name, label, options) {
 /** @param {...unknown} inputs */
 export const filters = (...inputs) => html`<div class="filters">${inputs}</div>`;
 
-/** Absent for a user whom another name would shut out of the screen. */
-export function serviceFilters() {
+/**
+ * Absent for a user whom another name would shut out of the screen.
+ * @param {boolean} [anywhere] Whether the screen can look for a name in all namespaces and groups.
+ */
+export function serviceFilters(anywhere) {
+  const {namespaceId, serviceName, name} = route().params;
+  if (anywhere && !serviceName && (name || !namespaceId)) return [filter('name', t('service'))];
   if (!may('discover', 'services', {namespaceId: chosenNamespace()})) return nothing;
-  const named = Boolean(route().params.serviceName);
-  return [filter('serviceName', t('service')), named ? filter('groupName', t('group'), 'DEFAULT_GROUP') : nothing];
+  return [
+    filter('serviceName', t('service')),
+    serviceName ? filter('groupName', t('group'), 'DEFAULT_GROUP') : nothing,
+  ];
 }

@@ -176,7 +176,6 @@ const texts = {
   asItWas: 'The service as it was',
   serviceAt: '{0} at {1}',
   rewind: 'Go back in time (registrations, without overrides and drains)',
-  wasRegistered: 'Registered',
   incomplete: "This member's log does not fully cover that time, so instances may be missing.",
   concerns: 'Concerns',
   periodFrom: 'From',

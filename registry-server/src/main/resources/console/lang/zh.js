@@ -175,7 +175,6 @@ const texts = {
   asItWas: '服务的历史状态',
   serviceAt: '{0} 在 {1} 的状态',
   rewind: '回溯时间（仅注册信息，不含覆盖和摘流）',
-  wasRegistered: '已注册',
   incomplete: '本节点的日志未完整覆盖该时间，可能缺少实例。',
   concerns: '对象',
   periodFrom: '开始',

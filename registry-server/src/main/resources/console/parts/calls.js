@@ -1,29 +1,40 @@
 // Plain words for the calls in the audit log, which records "METHOD path" or the type of a gRPC request, and for the
 // errors that they were denied with.
-import {t, term} from '../text.js';
+import {t, term, terms} from '../text.js';
 
-/** What a path is about, in every version of the API. The first match counts. @type {[RegExp, string][]} */
+/**
+ * What a path is about, in every version of the API, with the segments that tell it. The first match counts.
+ * @type {string[][]} Without segments, the topic is its own.
+ */
 const TOPICS = [
-  [/\/(login|rollback|rewind|import|clone|syntax|repair|restore|backup|beat|member|drain|hold|override|promote)\b/, ''],
-  [/\/config\/(gray|beta)\b/, 'gray'],
-  [/\/config\/(changes)\b/, ''],
-  [/\/ns\/(zone|traffic)\b/, ''],
-  [/\/auth\/token/, 'token'],
-  [/\/auth\/account/, 'user'],
-  [/\/role\/definition/, 'definition'],
-  [/\/(switches|log|key|permission|role|user|namespace|metadata|listener)s?\b/, ''],
-  [/\/cs\/history/, 'versions'],
-  [/\/cs\//, 'config'],
-  [/\/(history|flight)\b/, 'history'],
-  [/\/access\//, 'report'],
-  [/\/loader\//, 'connections'],
-  [/\/ns\/(service\/)?cluster/, 'check'],
-  [/\/ns\/health/, 'health'],
-  [/\/(instance|address)/, 'instance'],
-  [/\/(consumers|subscribers|explain|client)\b/, 'consumers'],
-  [/\/(ns|prometheus)\b/, 'service'],
-  [/\/(core|actuator|server)\//, 'state'],
+  ...'login rollback rewind import clone syntax repair restore backup beat member drain hold override promote'
+    .split(' ')
+    .map(topic => [topic]),
+  ['gray', 'config/gray', 'config/beta'],
+  ['changes', 'config/changes'],
+  ['zone', 'ns/zone'],
+  ['traffic', 'ns/traffic'],
+  ['token', 'auth/token'],
+  ['user', 'auth/account'],
+  ['definition', 'role/definition'],
+  ...'switches log key permission role user namespace metadata listener'.split(' ').map(topic => [topic]),
+  ['versions', 'cs/history'],
+  ['config', 'cs'],
+  ['history', 'history', 'flight'],
+  ['report', 'access'],
+  ['connections', 'loader'],
+  ['check', 'ns/cluster', 'ns/service/cluster'],
+  ['health', 'ns/health'],
+  ['instance', 'instance', 'address'],
+  ['consumers', 'consumers', 'subscribers', 'explain', 'client'],
+  ['service', 'ns', 'prometheus'],
+  ['state', 'core', 'actuator', 'server'],
 ];
+
+const SEGMENTS = TOPICS.flatMap(([topic = '', ...segments]) =>
+  (segments.length ? segments : [topic]).map(segment => ({topic, segment, test: new RegExp(`/${segment}s?\\b`)})),
+);
+const SYNONYMS_MAX = 100;
 
 /** @type {Record<string, string>} */
 const REQUESTS = {
@@ -74,6 +85,31 @@ export const instanceCause = ({cause, clientId = '#'}) =>
 /** @param {string} call */
 function classify(call) {
   const [method, path = ''] = call.split(' ');
-  const [pattern, topic] = TOPICS.find(([each]) => each.test(path)) ?? [];
-  return `${method}.${topic || pattern?.exec(path)?.[1]}`;
+  return `${method}.${SEGMENTS.find(({test}) => test.test(path))?.topic}`;
+}
+
+/** Tells the server which recorded texts the words of a search stand for, since it knows no translation. */
+export function synonyms(search = '') {
+  const calls = ['POST', 'PUT', 'DELETE', 'GET'].flatMap(method =>
+    SEGMENTS.map(({segment}) => `${method} */${segment}`),
+  );
+  const labels = [
+    ...terms('kind').map(([kind, label]) => [`${kind}|*`, label]),
+    ...terms('cause').map(([cause, label]) => [`*|${cause}*`, label]),
+    ...terms('param').map(([name, label]) => [`*|*|*${name}*`, label]),
+    ['started|*', `${t('firstStart')} ${t('restart')}`],
+    ['stopped|*', t('orderlyStop')],
+    ...[...Object.keys(REQUESTS), ...calls].map(call => [`*|${call}*`, callName(call)]),
+  ];
+  /** A few Latin letters occur in too many words. @param {string} label @param {string} word */
+  const has = (label, word) => (/^\w{1,3}$/.test(word) ? label.split(/\W/) : label).includes(word);
+  const words = search.toLowerCase().split(/\s+/).filter(Boolean);
+  return words
+    .flatMap(word =>
+      labels
+        .filter(([, label = '']) => has(label.toLowerCase(), word))
+        .slice(0, SYNONYMS_MAX / words.length)
+        .map(([pattern]) => `${word} ${pattern}`),
+    )
+    .join('\n');
 }

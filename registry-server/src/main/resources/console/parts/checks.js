@@ -6,10 +6,12 @@ import {propose} from '../action.js';
 import {get} from '../api.js';
 import {html, nothing} from '../lit.js';
 import {watch} from '../live.js';
+import {may} from '../rights.js';
 import {listing} from '../route.js';
 import {t, term} from '../text.js';
 import {addressLink, ago, badge, button, card, filter, loaded} from '../ui.js';
 import {memberName, notice, pager, permission, table} from '../ui.js';
+import {lastServingWarning} from './drains.js';
 import {metadataParam} from './metadata.js';
 
 /** @param {LastCheck} last */
@@ -63,7 +65,11 @@ function clusterTable(service, clusters) {
       {title: t('instanceCluster'), cell: row => row.clusterName},
       {title: t('healthCheck'), cell: describe},
       {title: t('port'), cell: row => (isChecked(row) ? port(row) : nothing)},
-      {title: t('actions'), kind: 'actions', cell: row => button(t('edit'), () => editCheck(service, row))},
+      may('operate', 'services', service) && {
+        title: t('actions'),
+        kind: 'actions',
+        cell: row => button(t('edit'), () => editCheck(service, row)),
+      },
     ],
     {key: row => row.clusterName, empty: t('noClusters')},
   );
@@ -91,12 +97,13 @@ function resultTable(service, rows, clusters) {
       {title: t('instanceCluster'), sort: 'cluster', cell: row => row.clusterName},
       {title: t('lastResult'), cell: result},
       {title: t('sameSince'), cell: ({last}) => (last ? ago(last.sinceMillis) : nothing)},
-      rows.some(manual) && {
-        title: t('actions'),
-        kind: 'actions',
-        cell: row =>
-          manual(row) ? button(t(row.healthy ? 'markUnhealthy' : 'markHealthy'), () => mark(service, row)) : nothing,
-      },
+      rows.some(manual) &&
+        may('operate', 'services', service) && {
+          title: t('actions'),
+          kind: 'actions',
+          cell: row =>
+            manual(row) ? button(t(row.healthy ? 'markUnhealthy' : 'markHealthy'), () => mark(service, row)) : nothing,
+        },
     ],
     {key: row => `${row.ip}:${row.port}`},
   );
@@ -104,6 +111,7 @@ function resultTable(service, rows, clusters) {
 
 /** @param {Service} service @param {ClusterSettings} cluster */
 function editCheck(service, cluster) {
+  const hadSettings = !keepThresholdOff(service).length;
   const {clusterName, healthChecker} = cluster;
   const present = {
     type: isChecked(cluster) ? healthChecker.type : 'NONE',
@@ -136,7 +144,7 @@ function editCheck(service, cluster) {
     return {data: data?.clusterMap[clusterName], failure};
   }
   propose({
-    title: t('saveCheck'),
+    title: () => t('saveCheck'),
     subject: `${service.serviceName} / ${clusterName}`,
     need: permission('operate', service),
     fields: [
@@ -180,6 +188,8 @@ function editCheck(service, cluster) {
     effect: ({type}) => term('checkEffect', type),
     calls: values => [...keepThresholdOff(service), call(values)],
     undo: () => call(present),
+    // Going back to no check would keep the health that a check has found.
+    undoable: () => isChecked(cluster) && hadSettings,
     guard: {seen: cluster, read},
   });
 }
@@ -203,11 +213,11 @@ function mark(service, {ip, port, clusterName, healthy}) {
     params: {...service, ip, port, clusterName, healthy},
   });
   propose({
-    title: t(healthy ? 'markUnhealthy' : 'markHealthy'),
+    title: () => t(healthy ? 'markUnhealthy' : 'markHealthy'),
     subject: `${service.serviceName} ${ip}:${port}`,
     need: permission('operate', service),
     dangerous: healthy,
-    effect: () => t('markEffect'),
+    effect: () => [healthy ? lastServingWarning({service, ip, port}) : nothing, t('markEffect')],
     calls: () => call(!healthy),
     undo: () => call(healthy),
   });

@@ -1,13 +1,15 @@
 // Lists, begins and ends drains.
 /** @import {Call, Page, Params, Responses, Service} from '../types.js' */
-/** @import {Drain} from '../types/naming.js' */
+/** @import {Drain, Instance} from '../types/naming.js' */
 import {expiryField, propose} from '../action.js';
 import {get} from '../api.js';
 import {html, nothing} from '../lit.js';
+import {watch} from '../live.js';
 import {announce} from '../outcome.js';
+import {may} from '../rights.js';
 import {link} from '../route.js';
 import {t, time} from '../text.js';
-import {button, failed, linkButton, notice, pager, permission, serviceLink, table} from '../ui.js';
+import {button, failed, linkButton, loaded, notice, pager, permission, serviceLink, table} from '../ui.js';
 
 const PATH = 'admin/ns/drain';
 
@@ -30,7 +32,11 @@ export function drainTable(page) {
           sort: 'expiry',
           cell: row => (row.expiresAtMillis ? time(row.expiresAtMillis) : t('never')),
         },
-        {title: t('actions'), kind: 'actions', cell: row => button(t('endDrain'), () => endDrain(row))},
+        may('operate', 'services') && {
+          title: t('actions'),
+          kind: 'actions',
+          cell: row => button(t('endDrain'), () => endDrain(row)),
+        },
       ],
       {empty: t('noDrains'), prefix: 'extra.'},
     ),
@@ -64,17 +70,18 @@ async function current({clientId, ip, port, network, zone}) {
   return {data: data?.pageItems.find(each => each.id === id), failure};
 }
 
-/** @param {string} subject @param {Params} target */
-export async function drain(subject, target) {
+/** @param {string} name @param {Params} target */
+export async function drain(name, target) {
+  const subject = () => (target.zone ? t('zoneNamed', name) : name);
   const [{data, failure}, {data: earlier}] = await Promise.all([
     get('admin/ns/drain/preview', target),
     current(target),
   ]);
-  if (!data) return announce(failure && failed(failure, permission('discover')));
+  if (!data) return announce(() => failure && failed(failure, permission('discover')));
   const replaces =
     earlier && notice('warn', t('replacesDrain', earlier.expiresAtMillis ? time(earlier.expiresAtMillis) : t('never')));
   propose({
-    title: t('drain'),
+    title: () => t('drain'),
     subject,
     need: permission('operate'),
     dangerous: true,
@@ -83,17 +90,20 @@ export async function drain(subject, target) {
     calls: values => ({method: 'PUT', path: PATH, params: {...target, ...values}}),
     guard: {seen: earlier, read: () => current(target)},
     undo: () => restore(target, earlier),
-    report: () => html`${t('drainBegun', subject)} ${holdersLink(target)}`,
+    undoable: () => !(earlier && target.clientId),
+    report: () => html`${t('drainBegun', subject())} ${holdersLink(target)}`,
   });
 }
 
-/** Consumers can be searched for one address, but not for a network, a zone or a client. @param {Params} target */
-const holdersLink = ({ip, port}) =>
-  ip
-    ? linkButton(t('whoHasIt'), link('consumers', {ip, port, namespaceId: ''}))
+/** Consumers cannot be searched for the addresses of a client. @param {Params} target */
+const holdersLink = ({clientId, network, ip = network, port, zone}) =>
+  !clientId
+    ? linkButton(t('whoHasIt'), link('consumers', {ip, port, zone, namespaceId: ''}))
     : linkButton(t('whoIsBehind'), link('consumers', {behind: true, namespaceId: ''}));
 
-/** A drain replaces an earlier one of its target. @param {Params} target @param {Drain} [earlier] @returns {Call} */
+/**
+ * A drain replaces an earlier one of its target. That of a client cannot be restored, since its addresses change.
+ * @param {Params} target @param {Drain} [earlier] @returns {Call} */
 function restore(target, earlier) {
   return {
     method: earlier ? 'PUT' : 'DELETE',
@@ -109,8 +119,22 @@ function preview({instances, services, emptiedCount, emptied}) {
     ${emptiedCount ? emptiedWarning(emptied, emptiedCount) : notice('good', t('noneEmptied'))}`;
 }
 
-/** Warns of services that lose their last serving instance. @param {Service[]} listed The first of `total`. */
-export function emptiedWarning(listed, total = listed.length) {
+/**
+ * Warns if a change takes the only serving address of a service out of traffic, by the server's rule for drains.
+ * @param {{service: Service, ip?: string, port?: number | string}} place
+ * @param {(instance?: Instance) => boolean} [stillServes]
+ */
+export const lastServingWarning = ({service, ip, port}, stillServes) =>
+  ip && port
+    ? loaded(
+        watch('admin/ns/explain', {...service, ip, port}),
+        ({lastServing, instance}) => (lastServing && !stillServes?.(instance) ? emptiedWarning([service]) : nothing),
+        permission('discover', service),
+      )
+    : nothing;
+
+/** @param {Service[]} listed The first of `total`. */
+function emptiedWarning(listed, total = listed.length) {
   const list = html`<div>
     <strong>${t('emptied', total)}</strong>
     <ul>
@@ -124,12 +148,13 @@ export function emptiedWarning(listed, total = listed.length) {
 /** @param {Drain} drain */
 export function endDrain(drain) {
   propose({
-    title: t('endDrain'),
-    subject: nameOf(drain),
+    title: () => t('endDrain'),
+    subject: () => nameOf(drain),
     need: permission('operate'),
     effect: () => t('endDrainEffect'),
     calls: () => ({method: 'DELETE', path: PATH, params: {id: drain.id}}),
     guard: {seen: drain, read: () => current(targetOf(drain))},
     undo: () => restore(targetOf(drain), drain),
+    undoable: () => !targetOf(drain).clientId,
   });
 }

@@ -25,6 +25,8 @@ const TONES = {
 const NEARBY_MILLIS = 70_000;
 const UNCERTAIN = /^outcome unknown: \w+ /;
 const ENTRY = /^([^ =]+?)@@([^ ]+?)@@(\S+) ?/;
+/** The server quotes a value that looks like several parameters. */
+const PARAMETERS = /\w+="(?:\\.|[^"\\])*"(?= |$)|\S.*?(?= \w+=|$)/gs;
 /** These parameters have a column. */
 const IN_COLUMNS = [
   'namespaceId',
@@ -74,10 +76,14 @@ const names = members => members.map(memberName).join(', ');
 function parse({kind, detail = ''}) {
   const text = kind === 'refused' ? '' : detail.replace(UNCERTAIN, '');
   const [key = '', namespaceId = '', groupName = '', dataId] = ENTRY.exec(text) ?? [];
-  const parts = text.slice(key.length).split(kind === 'changed' ? /, (?=\w+: )/ : / (?=\w+=)/);
+  const rest = text.slice(key.length);
+  const parts = kind === 'changed' ? rest.split(/, (?=\w+: )/) : (rest.match(PARAMETERS) ?? []);
   /** @type {Record<string, string | undefined>} */
   const values = Object.fromEntries(
-    parts.filter(Boolean).map(part => /^(\w+)(?:=|: )(.*)/s.exec(part)?.slice(1) ?? [part, '']),
+    parts.filter(Boolean).map(part => {
+      const [, name = part, quoted, plain = ''] = /^(\w+)(?:=|: )(?:"(.*)"|(.*))$/s.exec(part) ?? [];
+      return [name, quoted?.replace(/\\(.)/g, '$1') ?? plain];
+    }),
   );
   return {entry: dataId && {namespaceId, groupName, dataId}, values};
 }
@@ -136,8 +142,14 @@ function details(event) {
 /** @param {string} name @param {string} value */
 function spell(name, value) {
   if (name.endsWith('Millis')) return time(Number(value));
+  if (name === 'checkType') return term('checker', value);
   if (name === 'scope' || name === 'action') return term(name, value);
-  if (!['healthy', 'enabled', 'ephemeral', 'weight', 'ports', 'readOnly'].includes(name)) return value;
+  if (
+    !['healthy', 'enabled', 'ephemeral', 'weight', 'ports', 'readOnly', 'nearby', 'useInstancePort4Check'].includes(
+      name,
+    )
+  )
+    return value;
   return value
     .split(' to ')
     .map(each => term('value', each))

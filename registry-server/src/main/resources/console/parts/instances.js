@@ -5,16 +5,19 @@ import {propose} from '../action.js';
 import {get} from '../api.js';
 import {html, nothing} from '../lit.js';
 import {watch} from '../live.js';
-import {link} from '../route.js';
+import {may} from '../rights.js';
+import {joinAddress, link} from '../route.js';
 import {t, term, time} from '../text.js';
 import {addressLink, badge, button, icon, notice, pager, permission, placeOf, table, textLink} from '../ui.js';
 import {instanceCause} from './calls.js';
 import {checkReason} from './checks.js';
+import {lastServingWarning} from './drains.js';
 import {shortName} from './dubbo.js';
 import {editedMetadata, metadata, metadataField, metadataParam} from './metadata.js';
 import {adjust, disable, enable, weightField} from './overrides.js';
 
 const PATH = 'admin/ns/instance';
+const DETAIL = 'admin/ns/catalog/service';
 
 /** @type {Record<string, import('../ui.js').Tone>} */
 const TONES = {serving: 'good', unhealthy: 'bad', gone: 'plain'};
@@ -49,7 +52,9 @@ export function instanceTable(page, {withService = false, checks = [], empty}) {
 
 /** The whole name of an interface would push the actions off the screen. @param {Instance} row */
 const serviceOf = ({service}) => [
-  html`<span title=${service.serviceName}>${textLink(shortName(service.serviceName), link('service', service))}</span>`,
+  html`<div class="shrinking">
+    <span title=${service.serviceName}>${textLink(shortName(service.serviceName), link('service', service))}</span>
+  </div>`,
   placeOf(service),
 ];
 
@@ -89,7 +94,7 @@ function actions(row) {
   const about = {...row.service, ip: row.ip, port: row.port};
   const explain = html`<a href=${link('consumers', about)}>${t('explain')}</a>`;
   const history = html`<a href=${link('history', about)}>${t('history')}</a>`;
-  if (!row.shown) return [history, explain];
+  if (!row.shown || !may('operate', 'services', row.service)) return [history, explain];
   const toggle = row.shown.enabled ? button(t('disable'), () => disable(row)) : button(t('enable'), () => enable(row));
   // Only its own connection can deregister an instance that came over gRPC.
   const removable = row.registered && row.clientId?.includes('#');
@@ -114,6 +119,23 @@ const common = row => ({
 const chosen = settings =>
   settings && {weight: settings.weight, enabled: settings.enabled, metadata: metadataParam(settings.metadata)};
 
+/** @param {Instance} row */
+const around = row => ({...row.service, search: `${row.ip}:${row.port}`});
+
+/** @param {Instance} row @param {Result<ServiceDetail>} result */
+const latest = (row, {data}) =>
+  data?.instances.pageItems.find(each => each.clientId === row.clientId && each.clusterName === row.clusterName)
+    ?.registered;
+
+/** @param {Instance} row */
+const guard = row => ({
+  seen: chosen(row.registered),
+  async read() {
+    const result = await get(DETAIL, around(row));
+    return {data: chosen(latest(row, result)), failure: result.failure};
+  },
+});
+
 /** Registers an instance again. @param {Instance} row @param {Params} [changes] @returns {Call} */
 function registration(row, changes) {
   const kept = {ephemeral: !isPersistent(row), ...chosen(row.registered), healthy: row.registered?.healthy};
@@ -123,8 +145,8 @@ function registration(row, changes) {
 /** @param {Service} service */
 export function register(service) {
   propose({
-    title: t('registerInstance'),
-    subject: service.serviceName,
+    title: () => t('registerInstance'),
+    subject: ({ip, port}) => [service.serviceName, joinAddress({ip, port})].join(' '),
     need: permission('operate', service),
     fields: [
       {name: 'ip', label: t('ipOrHost')},
@@ -133,7 +155,10 @@ export function register(service) {
       weightField(),
       metadataField(),
     ],
-    effect: () => t('registerEffect'),
+    effect: ({ip, port, weight}) => [
+      weight && !Number(weight) ? lastServingWarning({service, ip, port}) : nothing,
+      t('registerEffect'),
+    ],
     calls: values => ({
       method: 'POST',
       path: PATH,
@@ -153,31 +178,26 @@ function edit(row) {
   const {registered, shown} = row;
   const overridden =
     registered?.weight !== shown?.weight || metadataParam(registered?.metadata) !== metadataParam(shown?.metadata);
-  const path = 'admin/ns/catalog/service';
-  const params = {...row.service, search: `${row.ip}:${row.port}`};
-  /** @param {Result<ServiceDetail>} result */
-  const latest = ({data}) =>
-    data?.instances.pageItems.find(each => each.clientId === row.clientId && each.clusterName === row.clusterName)
-      ?.registered;
   /** A registration also sets the health, which may have changed since the dialog opened. @param {Result<ServiceDetail>} result */
-  const health = result => ({healthy: (latest(result) ?? registered)?.healthy});
-  async function read() {
-    const result = await get(path, params);
-    return {data: chosen(latest(result)), failure: result.failure};
-  }
+  const health = result => ({healthy: (latest(row, result) ?? registered)?.healthy});
   propose({
     ...common(row),
-    title: t('save'),
+    title: () => t('save'),
     fields: [weightField(registered?.weight), metadataField(registered?.metadata)],
-    effect: () => [html`<p>${t('editPersistent')}</p>`, overridden ? notice('warn', t('stillOverridden')) : nothing],
+    effect: ({weight}) => [
+      // The weight of an override would still win.
+      lastServingWarning(row, () => !weight || Number(weight) > 0 || registered?.weight !== shown?.weight),
+      html`<p>${t('editPersistent')}</p>`,
+      overridden ? notice('warn', t('stillOverridden')) : nothing,
+    ],
     calls: values =>
       registration(row, {
         weight: values.weight,
         metadata: metadataParam(editedMetadata(values.metadata)),
-        ...health(watch(path, params)),
+        ...health(watch(DETAIL, around(row))),
       }),
-    undo: async () => registration(row, health(await get(path, params))),
-    guard: {seen: chosen(registered), read},
+    undo: async () => registration(row, health(await get(DETAIL, around(row)))),
+    guard: guard(row),
   });
 }
 
@@ -185,10 +205,16 @@ function edit(row) {
 function remove(row) {
   propose({
     ...common(row),
-    title: t('remove'),
+    title: () => t('remove'),
     dangerous: true,
-    effect: () => (isPersistent(row) ? `${t('removePersistent')} ${t('consumerCaches')}` : t('removeEphemeral')),
+    effect: () => [
+      lastServingWarning(row),
+      isPersistent(row) ? `${t('removePersistent')} ${t('consumerCaches')}` : t('removeEphemeral'),
+    ],
     calls: () => ({method: 'DELETE', path: PATH, params: {...target(row), ephemeral: !isPersistent(row)}}),
     undo: () => registration(row),
+    // Only its client can bring back an ephemeral instance.
+    undoable: () => isPersistent(row),
+    guard: guard(row),
   });
 }

@@ -20,16 +20,18 @@ export function metadata(pairs = {}, shownMax = SHOWN_MAX) {
     .map(([key, value]) => html`<code class="tag" title="${key}=${value}"><span>${key}=</span>${value}</code>`);
   if (!tags.length) return nothing;
   const rest = tags.slice(shownMax);
-  return html`<div class="metadata">
-    ${tags.slice(0, shownMax)}
-    ${
-      rest.length
-        ? html`<details>
-            <summary>${t('moreKeys', rest.length)}</summary>
-            ${rest}
-          </details>`
-        : nothing
-    }
+  return html`<div class="shrinking">
+    <div class="metadata">
+      ${tags.slice(0, shownMax)}
+      ${
+        rest.length
+          ? html`<details>
+              <summary>${t('moreKeys', rest.length)}</summary>
+              ${rest}
+            </details>`
+          : nothing
+      }
+    </div>
   </div>`;
 }
 
@@ -81,7 +83,7 @@ function editor(rows, fixed, set) {
         event,
         rows.map((each, index) => (index === at ? pair(/** @type {HTMLInputElement} */ (event.target).value) : each)),
       );
-    const [typedKey, typedValue] = [typed(text => [text, value]), typed(text => [key, text])];
+    const [typedKey, typedValue] = [typed(text => [text.trim(), value]), typed(text => [key, text])];
     /** @param {Event} event */
     const remove = event =>
       change(

@@ -1,4 +1,5 @@
 // What operators set on top of a registration. The narrower scope wins: incarnation, then address, then service.
+// Dialogs use the scope `address`, because an incarnation's override ends when its application stays down.
 /** @import {Action, Values} from '../action.js' */
 /** @import {Call, Page, Params, Service} from '../types.js' */
 /** @import {Instance, Override, Patch} from '../types/naming.js' */
@@ -9,8 +10,7 @@ import {announce} from '../outcome.js';
 import {may, onlyVisible} from '../rights.js';
 import {t, term, time} from '../text.js';
 import {addressLink, button, failed, notice, pager, permission, table} from '../ui.js';
-import {drain, emptiedWarning} from './drains.js';
-import {isConsumerRecord} from './dubbo.js';
+import {drain, lastServingWarning} from './drains.js';
 import {editedMetadata, metadata, metadataField, metadataParam} from './metadata.js';
 
 /**
@@ -19,6 +19,10 @@ import {editedMetadata, metadata, metadataField, metadataParam} from './metadata
  */
 
 const PATH = 'admin/ns/override';
+const SCOPES = ['incarnation', 'address', 'service'];
+
+/** @param {unknown} value */
+const isSet = value => value !== undefined && value !== '';
 
 /** @param {Patch} [patch] */
 function patchParams({weight, enabled, metadata, expiresAtMillis} = {}) {
@@ -47,7 +51,7 @@ async function readLayers({service, ip, port, clusterName}) {
 /** Replaces an override, or removes it if nothing is set. @param {Place} place @param {string} scope @param {Params} set @returns {Call} */
 function put({service, ip, port, clusterName}, scope, set) {
   const target = {...service, scope, ip, port, clusterName: scope === 'incarnation' ? clusterName : undefined};
-  const empty = [set.weight, set.enabled, set.metadata].every(value => value === undefined || value === '');
+  const empty = ![set.weight, set.enabled, set.metadata].some(isSet);
   return {method: empty ? 'DELETE' : 'PUT', path: PATH, params: empty ? target : {...target, ...set}};
 }
 
@@ -58,13 +62,25 @@ function put({service, ip, port, clusterName}, scope, set) {
  */
 async function proposeOverrides(place, plan) {
   const {data: layers, failure} = await readLayers(place);
-  if (failure) return announce(failed(failure, permission('discover', place.service)));
+  if (failure) return announce(() => failed(failure, permission('discover', place.service)));
   const {changes, ...action} = plan(layers);
   /** @param {string} scope */
   const present = scope => patchParams(layers[scope]);
+  /** @param {Values} values @param {Instance} [instance] */
+  function serves(values, instance) {
+    /** @type {Params[]} */
+    const after = SCOPES.map(scope => ({...present(scope), ...changes(values)[scope]}));
+    /** @param {'enabled' | 'weight'} name */
+    const winner = name => after.find(set => isSet(set[name]))?.[name] ?? instance?.registered?.[name];
+    return winner('enabled') !== false && Number(winner('weight')) !== 0;
+  }
   propose({
     ...action,
-    effect: values => [action.effect(values), place.source === 'mirror' ? notice('warn', t('onlyThisSide')) : nothing],
+    effect: values => [
+      lastServingWarning(place, instance => serves(values, instance)),
+      action.effect(values),
+      place.source === 'mirror' ? notice('warn', t('onlyThisSide')) : nothing,
+    ],
     subject: [place.service.serviceName, place.ip && `${place.ip}:${place.port}`].join(' '),
     need: permission('operate', place.service),
     calls: values =>
@@ -75,23 +91,22 @@ async function proposeOverrides(place, plan) {
   });
 }
 
-/** Uses the scope `address`, because an incarnation's override ends when its application stays down. @param {Instance} row */
+/** @param {Instance} row */
 export async function disable(row) {
-  const [last, others] = await Promise.all([lastServing(row), otherServices(row)]);
+  const others = await otherServices(row);
   return proposeOverrides(row, ({address, incarnation}) => ({
-    title: t('disable'),
+    title: () => t('disable'),
     dangerous: true,
     fields: [expiryField()],
     effect: ({expiresAfterSeconds}) => [
-      last,
       others,
       html`<p>
         ${t('disableEffect')}
         <strong>${t(expiresAfterSeconds ? 'disabledUntilExpiry' : 'disabledUntilEnabled')}</strong>
       </p>`,
       html`<p>${t('consumerCaches')}</p>`,
-      html`<p>${t('disableScope', `${row.ip}:${row.port}`)}</p>`,
-      address && (address.weight !== undefined || metadataParam(address.metadata))
+      html`<p>${t('overrideScope', `${row.ip}:${row.port}`)}</p>`,
+      address && tunes(address) && (expiresAfterSeconds || address.expiresAtMillis)
         ? notice('warn', t('sharesExpiry', expiry(address)))
         : nothing,
     ],
@@ -100,21 +115,6 @@ export async function disable(row) {
       ...(incarnation?.enabled ? {incarnation: {enabled: undefined}} : {}),
     }),
   }));
-}
-
-/**
- * Warns if only this address serves, in whichever clusters. The preview of a drain cannot tell, since it needs the
- * permission for all services.
- * @param {Instance} row
- */
-async function lastServing({service, ip, port}) {
-  if (isConsumerRecord(service.serviceName)) return nothing;
-  const {data, failure} = await get('admin/ns/catalog/service', {...service, search: `${ip}:${port}`, pageSize: 500});
-  if (failure) return failed(failure, permission('discover', service));
-  const here = (data?.instances.pageItems ?? [])
-    .filter(each => each.ip === ip && each.port === port)
-    .filter(({shown}) => shown?.enabled && shown.healthy && shown.weight > 0);
-  return here.length && here.length === data?.summary.serving ? emptiedWarning([service]) : nothing;
 }
 
 /** Warns if calls can still reach the process through other services, as with Dubbo 3. @param {Instance} row */
@@ -143,7 +143,7 @@ export const enable = row =>
     // Dropping the instance's own settings is enough, unless its client or the whole service disables it too.
     const outvotes = !(address?.enabled || (service?.enabled ?? row.registered?.enabled ?? true));
     return {
-      title: t('enable'),
+      title: () => t('enable'),
       effect: () => `${t('enableEffect')} ${outvotes ? t('untilUnregistered') : ''}`,
       changes: () => ({
         ...(address?.enabled === false ? {address: {enabled: undefined}} : {}),
@@ -156,10 +156,10 @@ export const enable = row =>
 export const adjust = row =>
   proposeOverrides(row, ({service, address, incarnation}) => {
     const registered = row.registered ?? row.shown;
-    const weight = address?.weight ?? service?.weight ?? registered?.weight;
-    const under = {...registered?.metadata, ...service?.metadata, ...address?.metadata};
+    const weight = service?.weight ?? registered?.weight;
+    const under = {...registered?.metadata, ...service?.metadata};
     const expires = expiryField();
-    const until = incarnation?.expiresAtMillis;
+    const until = address?.expiresAtMillis;
     if (until) Object.assign(expires, {value: 'keep', options: [['keep', time(until)], ...(expires.options ?? [])]});
 
     /** @param {Values} values @returns {Record<string, Params>} */
@@ -172,12 +172,25 @@ export const adjust = row =>
           ? {}
           : {expiresAtMillis: undefined, expiresAfterSeconds: values.expiresAfterSeconds}),
       };
-      return incarnation || set.weight !== undefined || set.metadata ? {incarnation: set} : {};
+      return {
+        ...(tunes(address) || set.weight !== undefined || set.metadata ? {address: set} : {}),
+        ...(tunes(incarnation) ? {incarnation: {weight: undefined, metadata: undefined}} : {}),
+      };
     }
     return {
-      title: t('save'),
-      fields: [weightField(incarnation?.weight ?? weight), expires, metadataField(incarnation?.metadata, under)],
-      effect: () => `${t('editEffect')} ${t('untilUnregistered')}`,
+      title: () => t('save'),
+      fields: [
+        weightField(incarnation?.weight ?? address?.weight ?? weight),
+        expires,
+        metadataField({...address?.metadata, ...incarnation?.metadata}, under),
+      ],
+      effect: ({expiresAfterSeconds}) => [
+        html`<p>${t('editEffect')}</p>
+          <p>${t('overrideScope', `${row.ip}:${row.port}`)}</p>`,
+        address?.enabled === false && expiresAfterSeconds !== expires.value
+          ? notice('warn', t('sharesDisabledExpiry', expiry(address)))
+          : nothing,
+      ],
       changes,
     };
   });
@@ -192,6 +205,9 @@ export const weightField = (value = 1) => ({
   value,
 });
 
+/** @param {Patch} [patch] */
+const tunes = patch => patch?.weight !== undefined || Boolean(metadataParam(patch?.metadata));
+
 /** @param {Patch} patch */
 const expiry = ({expiresAtMillis}) => (expiresAtMillis ? time(expiresAtMillis) : t('never'));
 
@@ -200,7 +216,7 @@ export function overrideTable(service, page) {
   /** @param {Override} row */
   const end = ({scope, ip, port, clusterName}) =>
     proposeOverrides({service, ip, port, clusterName}, () => ({
-      title: t('endOverride'),
+      title: () => t('endOverride'),
       effect: () => t('endOverrideEffect'),
       changes: () => ({[scope]: patchParams()}),
     }));
@@ -217,7 +233,11 @@ export function overrideTable(service, page) {
         {title: t('weight'), kind: 'number', cell: row => row.weight ?? nothing},
         {title: t('metadata'), cell: row => metadata(row.metadata)},
         {title: t('expires'), cell: expiry},
-        {title: t('actions'), kind: 'actions', cell: row => button(t('endOverride'), () => end(row))},
+        may('operate', 'services', service) && {
+          title: t('actions'),
+          kind: 'actions',
+          cell: row => button(t('endOverride'), () => end(row)),
+        },
       ],
       {prefix: 'extra.'},
     ),

@@ -4,12 +4,13 @@
 /** @import {ServiceDetail} from '../types/naming.js' */
 import {propose} from '../action.js';
 import {get} from '../api.js';
-import {html} from '../lit.js';
+import {html, nothing} from '../lit.js';
 import {namespaceName, namespaces} from '../namespaces.js';
 import {announce} from '../outcome.js';
-import {chosenNamespace, link} from '../route.js';
+import {anyIn, may, mayAny, writablePlace} from '../rights.js';
+import {link} from '../route.js';
 import {t} from '../text.js';
-import {button, card, failed, icon, permission} from '../ui.js';
+import {card, failed, icon, permission, writeButton} from '../ui.js';
 import {editedMetadata, metadata, metadataField, metadataParam} from './metadata.js';
 
 const PATH = 'admin/ns/service';
@@ -46,13 +47,22 @@ export function createService(named) {
     groupName: groupName.trim(),
     serviceName: serviceName.trim(),
   });
-  const ids = new Set([chosenNamespace(), ...namespaces().map(each => each.id)]);
+  const {namespaceId, groupName} = named ?? writablePlace('services');
+  const ids = new Set([
+    namespaceId,
+    ...namespaces()
+      .map(({id}) => id)
+      .filter(id => mayAny('operate', 'services', id)),
+  ]);
   propose({
-    title: t('createService'),
-    need: permission('operate', {namespaceId: chosenNamespace()}),
+    title: () => t('createService'),
+    subject: values => service(values).serviceName,
+    need: t('operateThere'),
+    allowed: values =>
+      may('operate', 'services', {...service(values), serviceName: service(values).serviceName || anyIn().serviceName}),
     fields: [
       {name: 'serviceName', label: t('service'), value: named?.serviceName},
-      {name: 'groupName', label: t('group'), value: named?.groupName ?? 'DEFAULT_GROUP'},
+      {name: 'groupName', label: t('group'), value: groupName},
       {name: 'namespaceId', label: t('namespace'), options: [...ids].map(id => [id, namespaceName(id)])},
       {
         name: 'ephemeral',
@@ -73,7 +83,7 @@ export function createService(named) {
       path: PATH,
       params: {...service(values), ephemeral: values.ephemeral, ...settingParams(values)},
     }),
-    done: (_, values) => location.assign(link('service', service(values))),
+    next: (_, values) => link('service', service(values)),
   });
 }
 
@@ -93,15 +103,17 @@ export function settingsView(detail) {
         ${fact(t('protectionThreshold'), threshold ? `${threshold}%` : t('off'), thresholdEffect(threshold))}
         ${fact(t('metadata'), pairs ? metadata(pairs, Infinity) : t('noMetadata'))}
       </dl>`,
-      button([icon('edit'), t('edit')], () => editService(detail)),
+      writeButton('services', service, [icon('edit'), t('edit')], () => editService(detail)),
     ),
-    card(
-      t('deleteService'),
-      html`<p class="footnote">${t(instances ? 'deleteNeedsEmpty' : 'deleteServiceEffect')}</p>`,
-      html`<button type="button" class="danger" ?disabled=${instances > 0} @click=${() => deleteService(service)}>
-        ${icon('remove')}${t('deleteService')}
-      </button>`,
-    ),
+    !may('operate', 'services', service)
+      ? nothing
+      : card(
+          t('deleteService'),
+          html`<p class="footnote">${t(instances ? 'deleteNeedsEmpty' : 'deleteServiceEffect')}</p>`,
+          html`<button type="button" class="danger" ?disabled=${instances > 0} @click=${() => deleteService(service)}>
+            ${icon('remove')}${t('deleteService')}
+          </button>`,
+        ),
   ];
 }
 
@@ -114,7 +126,7 @@ async function readSettings(service) {
 /** @param {ServiceDetail} detail */
 async function editService({summary: {service}, protectThreshold}) {
   const {data: seen, failure} = await readSettings(service);
-  if (!seen) return announce(failure && failed(failure, permission('discover', service)));
+  if (!seen) return announce(() => failure && failed(failure, permission('discover', service)));
   // This call reports 0 for a service without settings, which has no threshold.
   const threshold = percent(seen.share || protectThreshold);
   const pairs = metadataField(seen.pairs);
@@ -124,7 +136,7 @@ async function editService({summary: {service}, protectThreshold}) {
   /** @param {Values} values @returns {Call} */
   const call = values => ({method: 'PUT', path: PATH, params: {...service, ...settingParams(values), selector}});
   propose({
-    title: t('save'),
+    title: () => t('save'),
     subject: service.serviceName,
     need: permission('operate', service),
     fields: [thresholdField(threshold), pairs],
@@ -133,6 +145,8 @@ async function editService({summary: {service}, protectThreshold}) {
         <p>${t('createdStays')}</p>`,
     calls: call,
     undo: () => call({threshold, metadata: String(pairs.value)}),
+    // A service cannot return to having no settings.
+    undoable: () => protectThreshold !== undefined,
     guard: {seen, read: () => readSettings(service)},
   });
 }
@@ -140,12 +154,12 @@ async function editService({summary: {service}, protectThreshold}) {
 /** @param {Service} service */
 export function deleteService(service) {
   propose({
-    title: t('deleteService'),
+    title: () => t('deleteService'),
     subject: service.serviceName,
     need: permission('operate', service),
     dangerous: true,
     effect: () => t('deleteServiceEffect'),
     calls: () => ({method: 'DELETE', path: PATH, params: service}),
-    done: () => location.assign(link('services')),
+    next: () => link('services'),
   });
 }

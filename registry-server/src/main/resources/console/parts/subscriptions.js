@@ -5,8 +5,8 @@ import {t, term} from '../text.js';
 import {addressLink, badge, serviceLink, table, memberName} from '../ui.js';
 import {nameCell, nameHint} from './applications.js';
 
-/** @param {Consumer[]} rows @param {boolean} sortable @param {string} [ip] The address that they were asked about. */
-export function subscriptionTable(rows, sortable, ip) {
+/** @param {Consumer[]} rows @param {boolean} sortable @param {boolean} [holders] Whether they were asked about an address. */
+export function subscriptionTable(rows, sortable, holders) {
   /** @param {string} column */
   const by = column => (sortable ? column : undefined);
   return [
@@ -27,7 +27,7 @@ export function subscriptionTable(rows, sortable, ip) {
         {
           title: t('state'),
           sort: by('state'),
-          cell: row => html`${state(row)}<small>${ip && !row.holds ? t('mayHave') : ''}</small>`,
+          cell: row => html`${state(row)}<small>${holders && !row.holds ? t('mayHave') : ''}</small>`,
         },
         {title: t('sent'), kind: 'number', cell: row => row.sentRevision},
         {
@@ -39,7 +39,6 @@ export function subscriptionTable(rows, sortable, ip) {
       ],
       {
         key: row => JSON.stringify([row.member, row.clientId, row.service, row.clusters]),
-        empty: ip && t('noneHas', ip),
       },
     ),
     nameHint(rows),

@@ -10,18 +10,22 @@ import {namespaceName} from '../namespaces.js';
 import {announce} from '../outcome.js';
 import {may} from '../rights.js';
 import {t} from '../text.js';
-import {addressLink, badge, button, card, failed, icon, loaded, permission, table} from '../ui.js';
+import {addressLink, badge, button, card, failed, icon, loaded, notice, permission, table, writeButton} from '../ui.js';
 import {drain, endDrain} from './drains.js';
 
 const RULE = 'admin/ns/traffic';
 const ZONE = 'admin/ns/zone';
 const NO_RULE = {nearby: false, minInstances: 2, minPercent: 70, warmUpSeconds: 0};
 
-/** @param {Service} service */
-export function trafficView(service) {
+/** @param {Service} service @param {boolean} exists */
+export function trafficView(service, exists) {
   return loaded(
     watch('admin/ns/traffic/status', service),
-    status => [ruleCard(service, status.rule), zonesCard(status), status.warmingCount ? warmingCard(status) : nothing],
+    status => [
+      ruleCard(service, exists, status.rule),
+      zonesCard(status),
+      status.warmingCount ? warmingCard(status) : nothing,
+    ],
     permission('discover', service),
   );
 }
@@ -33,8 +37,8 @@ const nearbyEffect = ({nearby, minInstances, minPercent}) =>
 /** @param {number} seconds */
 const warmUpEffect = seconds => (seconds ? t('warmUpEffect', seconds) : t('noWarmUpEffect'));
 
-/** @param {Service} service @param {TrafficRule} [rule] */
-function ruleCard(service, rule) {
+/** @param {Service} service @param {boolean} exists @param {TrafficRule} [rule] */
+function ruleCard(service, exists, rule) {
   const {namespaceId} = service;
   const shown = rule ?? NO_RULE;
   const source = rule?.serviceName ? t('ownRule') : t('defaultRule', namespaceName(namespaceId));
@@ -49,9 +53,13 @@ function ruleCard(service, rule) {
       <dd>${t(shown.warmUpSeconds ? 'on' : 'off')}<small>${warmUpEffect(shown.warmUpSeconds)}</small></dd>
     </dl>`,
     [
-      button([icon('edit'), t('setRule')], () => editRule(service, service.serviceName)),
-      button(t('setDefaultRule'), () => editRule({namespaceId}, namespaceName(namespaceId))),
-      rule ? button(t('removeRule'), () => removeRule(rule)) : nothing,
+      writeButton('services', service, [icon('edit'), t('setRule')], () =>
+        editRule(service, service.serviceName, exists),
+      ),
+      writeButton('services', {namespaceId}, t('setDefaultRule'), () =>
+        editRule({namespaceId}, namespaceName(namespaceId)),
+      ),
+      rule ? writeButton('services', rule, t('removeRule'), () => removeRule(rule)) : nothing,
     ],
   );
 }
@@ -63,14 +71,14 @@ async function readRule(scope) {
 }
 
 /** @param {Partial<Service>} scope @param {string} subject */
-async function editRule(scope, subject) {
+async function editRule(scope, subject, exists = true) {
   const {data: seen, failure} = await readRule(scope);
-  if (failure) return announce(failed(failure, permission('discover', scope)));
+  if (failure) return announce(() => failed(failure, permission('discover', scope)));
   const rule = seen ?? NO_RULE;
   /** @param {Values} values */
   const isNearby = values => values.nearby === 'true';
   propose({
-    title: t('save'),
+    title: () => t(scope.serviceName ? 'setRule' : 'setDefaultRule'),
     subject,
     need: permission('operate', scope),
     fields: [
@@ -96,7 +104,7 @@ async function editRule(scope, subject) {
       {name: 'warmUpSeconds', label: t('warmUpSeconds'), type: 'number', min: 0, max: 3600, value: rule.warmUpSeconds},
     ],
     effect: values =>
-      html`${scope.serviceName ? nothing : html`<p>${t('defaultRuleEffect')}</p>`}
+      html`${exists ? nothing : notice('warn', t('ruleWithoutService'))}${scope.serviceName ? nothing : html`<p>${t('defaultRuleEffect')}</p>`}
         <p>${nearbyEffect({...values, nearby: isNearby(values)})}</p>
         <p>${warmUpEffect(Number(values.warmUpSeconds))}</p>`,
     calls: values => ({method: 'PUT', path: RULE, params: {...scope, ...values}}),
@@ -113,7 +121,7 @@ function removeRule(rule) {
   const {namespaceId, groupName, serviceName} = rule;
   const scope = {namespaceId, groupName, serviceName};
   propose({
-    title: t('removeRule'),
+    title: () => t('removeRule'),
     subject: serviceName ?? namespaceName(namespaceId),
     need: permission('operate', scope),
     effect: () => t(serviceName ? 'removeRuleEffect' : 'removeDefaultRuleEffect'),
@@ -149,7 +157,7 @@ function zonesCard({rule, zones, zoneCount, unzoned, neededWeight}) {
       button(t('edit'), () => editZone(row.name, zone)),
       drained
         ? button(t('endDrain'), () => endDrain(drained))
-        : button(t('drain'), () => drain(t('zoneNamed', row.name), {zone: row.name})),
+        : button(t('drain'), () => drain(row.name, {zone: row.name})),
       zone ? button(t('remove'), () => removeZone(zone)) : nothing,
     ];
   }
@@ -176,13 +184,13 @@ function zonesCard({rule, zones, zoneCount, unzoned, neededWeight}) {
               zoneState(row, !!rule?.nearby),
             ],
           },
-          seesAll && {title: t('actions'), kind: 'actions', cell: actions},
+          seesAll && may('operate', 'services') && {title: t('actions'), kind: 'actions', cell: actions},
         ],
         {key: row => row.name, empty: t('noZones')},
       ),
       html`<p class="footnote">${notes.join(' ')}</p>`,
     ],
-    seesAll ? button([icon('plus'), t('addZone')], () => editZone()) : nothing,
+    seesAll ? writeButton('services', {}, [icon('plus'), t('addZone')], () => editZone()) : nothing,
   );
 }
 
@@ -200,8 +208,8 @@ async function editZone(named, zone) {
   /** @param {Values} values */
   const replaced = values => seen?.find(each => each.name === nameOf(values));
   propose({
-    title: t(named ? 'save' : 'addZone'),
-    subject: named,
+    title: () => t(named ? 'save' : 'addZone'),
+    subject: nameOf,
     need: permission('operate'),
     fields: [
       {name: 'name', label: t('zone'), rule: 'zone-name', when: () => !named},
@@ -223,8 +231,8 @@ async function editZone(named, zone) {
 /** @param {Zone} zone */
 function removeZone(zone) {
   propose({
-    title: t('remove'),
-    subject: t('zoneNamed', zone.name),
+    title: () => t('remove'),
+    subject: () => t('zoneNamed', zone.name),
     need: permission('operate'),
     dangerous: true,
     effect: () => t('removeZoneEffect'),

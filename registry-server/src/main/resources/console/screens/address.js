@@ -35,16 +35,17 @@ export function view() {
     : watch('admin/ns/drain/list', network ? {search: `network:${network}`} : {ip: address.ip}, listing('extra.'));
   const drainButton =
     name && mayDrain ? button(t('drain'), () => drain(name, network ? {network} : target), 'danger') : nothing;
-  const tools = name &&
-    !network && [
-      clientId
-        ? nothing
-        : linkButton([icon('consumers'), t('whoHasIt')], link('consumers', {...address, namespaceId: ''})),
-      linkButton(
-        [icon('history'), t('history')],
-        link('history', {...(clientId ? {search: clientId} : address), namespaceId: ''}),
-      ),
-    ];
+  const tools = name && [
+    clientId
+      ? nothing
+      : linkButton([icon('consumers'), t('whoHasIt')], link('consumers', {...address, namespaceId: ''})),
+    network
+      ? nothing
+      : linkButton(
+          [icon('history'), t('history')],
+          link('history', {...(clientId ? {search: clientId} : address), namespaceId: ''}),
+        ),
+  ];
   return [
     heading(
       name ?? t('address'),

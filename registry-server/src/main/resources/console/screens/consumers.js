@@ -1,10 +1,10 @@
-/** @import {Params} from '../types.js' */
+/** @import {Params, Responses} from '../types.js' */
 import {html, nothing} from '../lit.js';
 import {watch} from '../live.js';
 import {trailThrough} from '../parts/service-frame.js';
 import {subscriptionTable} from '../parts/subscriptions.js';
-import {chosenAddress, chosenService, listing, route} from '../route.js';
-import {session} from '../session.js';
+import {administers} from '../rights.js';
+import {chosenAddress, chosenService, joinAddress, listing, route} from '../route.js';
 import {t, term} from '../text.js';
 import {
   card,
@@ -13,6 +13,7 @@ import {
   filters,
   heading,
   loaded,
+  memberName,
   notice,
   mergedPager,
   permission,
@@ -22,38 +23,64 @@ import {
 
 export function view() {
   const {ip, port} = chosenAddress();
-  const {namespaceId, consumer, behind, user} = route().params;
+  const {namespaceId, name, zone, consumer, behind, user} = route().params;
   const service = chosenService();
-  const chosen = {namespaceId, ...service, ip, port, consumer};
+  const chosen = {namespaceId, ...service, consumer};
+  const held = zone ? {zone} : ip?.includes('/') ? {network: ip} : {ip, port};
+  const sought = zone ? t('zoneNamed', zone) : joinAddress({ip, port});
+  const verdict = sought && !behind ? true : undefined;
+  const explainable = service && held.ip && port;
   const need = permission('discover', service ?? {namespaceId});
-  const found = watch('admin/ns/consumers', {...chosen, behind}, listing());
-  const explainable = service && ip && port;
+  const found = watch(
+    'admin/ns/consumers',
+    {...chosen, ...held, name, partly: consumer && !explainable, behind, verdict},
+    listing(),
+  );
   return [
     heading(t('consumers'), t('consumersLead'), nothing, service && trailThrough(service)),
     filters(
       filter('search', t('search')),
       filter('consumer', t('consumerFilter')),
-      serviceFilters(),
-      filter('ip', t('stillHas'), '10.0.0.7'),
-      ip ? filter('port', t('port')) : nothing,
-      explainable && session.user?.globalAdmin ? filter('user', t('asUser')) : nothing,
+      serviceFilters(true),
+      zone ? filter('zone', t('zone')) : filter('ip', t('stillHas'), '10.0.0.7, 10.0.0.0/24'),
+      held.ip ? filter('port', t('port')) : nothing,
+      explainable && administers() ? filter('user', t('asUser')) : nothing,
       choice('behind', t('state'), [
         ['', t('all')],
         ['true', t('behind')],
       ]),
     ),
-    explainable ? explanation({...chosen, user}, need) : nothing,
+    explainable ? explanation({...chosen, ...held, user}, need) : nothing,
     loaded(
       found,
       data =>
         card(
-          ip ? t('whoHas', ip) : t('subscriptions'),
-          [subscriptionTable(data.consumers.pageItems, true, ip), mergedPager(data.consumers)],
+          sought ? t('whoHas', sought) : t('subscriptions'),
+          [
+            verdictView(data, sought ?? ''),
+            data.verdict && !data.consumers.totalCount
+              ? nothing
+              : subscriptionTable(data.consumers.pageItems, true, Boolean(sought)),
+            mergedPager(data.consumers),
+          ],
           progress(data.consumers.totalCount, data.behind),
         ),
       need,
     ),
     html`<p class="footnote">${t('consumersNote')}</p>`,
+  ];
+}
+
+/** An empty list proves nothing by itself. @param {Responses['admin/ns/consumers']} found @param {string} sought */
+function verdictView({verdict, unconfirmed = []}, sought) {
+  if (!verdict) return nothing;
+  const {confirmed, reason, subject = ''} = verdict;
+  const text = confirmed
+    ? t('noneHas', sought)
+    : `${t('notConfirmed')} ${t(`obstacle.${reason}`, memberName(subject))}`;
+  return [
+    notice(confirmed ? 'good' : 'warn', html`<span role="status">${text}</span>`),
+    unconfirmed.map(each => notice('warn', t(`doubt.${each.reason}`, each.consumers.join(', '), each.count))),
   ];
 }
 

@@ -1,6 +1,8 @@
 /** @import {Service} from '../types.js' */
+import {serverNow} from '../clock.js';
 import {html, nothing} from '../lit.js';
 import {connection, once, watch} from '../live.js';
+import {synonyms} from '../parts/calls.js';
 import {audit, eventTable} from '../parts/events.js';
 import {trailThrough} from '../parts/service-frame.js';
 import {onlyVisible} from '../rights.js';
@@ -46,13 +48,13 @@ const KINDS = [
 
 export function view() {
   const {ip, port} = chosenAddress();
-  const {namespaceId, kind, search, before, generated} = route().params;
+  const {namespaceId, name, kind, search, before, generated} = route().params;
   const service = chosenService();
   const need = permission('discover', service ?? {namespaceId});
   const history = watch(
     'admin/ns/history',
-    {...onlyVisible(), audit: audit(), namespaceId, ...service, ip, port, kind},
-    {search, before, fold: !generated, ...period()},
+    {...onlyVisible(), audit: audit(), namespaceId, ...service, name, ip, port, kind},
+    {search, synonyms: synonyms(search), before, fold: !generated, ...period()},
   );
   /** @type {[string, string][]} */
   const kinds = KINDS.map(each => [each, term('kind', each)]);
@@ -60,7 +62,7 @@ export function view() {
     heading(t('history'), t('historyLead'), nothing, service && trailThrough(service)),
     filters(
       filter('search', t('search')),
-      serviceFilters(),
+      serviceFilters(true),
       filter('ip', t('address')),
       ip || port ? filter('port', t('port')) : nothing,
       choice('kind', t('event'), [['', t('all')], ...kinds]),
@@ -95,11 +97,11 @@ function foldNotice(folded) {
   ]);
 }
 
-let nowMillis = Date.now();
+let nowMillis = serverNow();
 
 /** A recent period begins on a full minute, so that the call changes only that often: a changed call ends a pause. */
 function period() {
-  if (!connection.paused) nowMillis = Date.now();
+  if (!connection.paused) nowMillis = serverNow();
   const {lastMinutes, fromMillis, toMillis} = route().params;
   const minutes = Number(lastMinutes);
   return minutes > 0 ? {fromMillis: Math.floor(nowMillis / MINUTE - minutes) * MINUTE} : {fromMillis, toMillis};
@@ -115,7 +117,7 @@ function periodFilter() {
   /** @param {Event} event */
   function changed(event) {
     const custom = valueOf(event) === 'custom';
-    const start = period().fromMillis ?? Date.now() - 60 * MINUTE;
+    const start = period().fromMillis ?? serverNow() - 60 * MINUTE;
     location.hash = here({lastMinutes: custom ? '' : valueOf(event), fromMillis: custom ? start : '', toMillis: ''});
   }
   return html`<label
@@ -146,9 +148,9 @@ function instant(name, label) {
 /** The slider spans the events on the page. @param {Service} service @param {number | undefined} oldest @param {string} need */
 function past(service, oldest, need) {
   const {atMillis, pageNo} = route().params;
-  const now = Math.ceil(Date.now() / 1000);
+  const now = Math.ceil(serverNow() / 1000);
   const at = Math.floor(Number(filterValue('atMillis')) / 1000) || now;
-  const first = Math.min(at, Math.floor((oldest ?? Date.now()) / 1000) - 1);
+  const first = Math.min(at, Math.floor((oldest ?? serverNow()) / 1000) - 1);
   /** @param {Event} event */
   const moved = event => setFilter('atMillis', `${valueOf(event)}000`);
   const slider = html`<label class="slider"
@@ -170,8 +172,10 @@ function past(service, oldest, need) {
           {title: t('address'), cell: addressLink},
           {
             title: t('state'),
-            cell: row =>
-              row.healthy === false ? badge('bad', t('state.unhealthy')) : badge('good', t('wasRegistered')),
+            cell: ({healthy}) =>
+              healthy === undefined
+                ? badge('plain', t('healthUnknown'))
+                : badge(healthy ? 'good' : 'bad', t(healthy ? 'healthy' : 'state.unhealthy')),
           },
           {title: t('instanceCluster'), cell: row => row.clusterName},
           {title: t('client'), cell: row => row.clientId},

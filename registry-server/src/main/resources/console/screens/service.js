@@ -11,7 +11,7 @@ import {createService, deleteService, settingsView} from '../parts/service-setti
 import {trafficView} from '../parts/traffic.js';
 import {chosenService, listing, route} from '../route.js';
 import {t, term, time} from '../text.js';
-import {button, card, figures, filter, filters, icon, loaded, notice, permission} from '../ui.js';
+import {card, figures, filter, filters, icon, loaded, notice, permission, writeButton} from '../ui.js';
 
 export function view() {
   const service = chosenService();
@@ -23,9 +23,12 @@ export function view() {
   function content(data) {
     const absent =
       !data.revision &&
-      notice('plain', [t('noService'), button(t('createService'), () => createService(data.summary.service))]);
+      notice('plain', [
+        t('noService'),
+        writeButton('services', data.summary.service, t('createService'), () => createService(data.summary.service)),
+      ]);
     if (!tab) return [outageNotice(data.summary) ?? (absent || nothing), instancesView(data)];
-    if (tab === 'traffic') return trafficView(data.summary.service);
+    if (tab === 'traffic') return [absent || nothing, trafficView(data.summary.service, !absent)];
     if (absent) return outageNotice(data.summary) ?? absent;
     return tab === 'checks' ? checksView(data.summary.service) : settingsView(data);
   }
@@ -42,7 +45,12 @@ function outageNotice({service, instances, outage}) {
   const text = t('outageSince', time(outage.sinceMillis), outage.subscriptions);
   return notice(
     'bad',
-    instances ? text : [`${text} ${t('outageRetire')}`, button(t('deleteService'), () => deleteService(service))],
+    instances
+      ? text
+      : [
+          `${text} ${t('outageRetire')}`,
+          writeButton('services', service, t('deleteService'), () => deleteService(service)),
+        ],
   );
 }
 
@@ -60,7 +68,7 @@ function instancesView({summary, instances, reachProtectionThreshold}) {
     hold
       ? notice('warn', [
           t('holding', hold.held, Math.ceil(hold.endsInMillis / 1000)),
-          button(t('letGo'), () => letGo(service)),
+          writeButton('services', service, t('letGo'), () => letGo(service)),
         ])
       : nothing,
     reachProtectionThreshold ? notice('warn', t('threshold')) : nothing,
@@ -72,7 +80,9 @@ function instancesView({summary, instances, reachProtectionThreshold}) {
     ]),
     card(t('instances'), instanceTable(instances, {checks, empty}), [
       filter('search', t('search')),
-      ephemeral ? nothing : button([icon('plus'), t('registerInstance')], () => register(service), 'primary'),
+      ephemeral
+        ? nothing
+        : writeButton('services', service, [icon('plus'), t('registerInstance')], () => register(service), 'primary'),
     ]),
     overrides && (overrides.totalCount || listing('extra.').search)
       ? card(t('overrides'), overrideTable(service, overrides), filter('extra.search', t('search')))
@@ -83,7 +93,7 @@ function instancesView({summary, instances, reachProtectionThreshold}) {
 /** @param {Service} service */
 function letGo(service) {
   propose({
-    title: t('letGo'),
+    title: () => t('letGo'),
     subject: service.serviceName,
     need: permission('operate', service),
     dangerous: true,

@@ -8,10 +8,10 @@ import {firstStep} from '../parts/first-step.js';
 import {metadata} from '../parts/metadata.js';
 import {SERVICE_STATES, applicationLink, serviceHealth, serviceState} from '../parts/service-frame.js';
 import {createService} from '../parts/service-settings.js';
+import {anyIn} from '../rights.js';
 import {link, listing, route} from '../route.js';
 import {count, t, term} from '../text.js';
 import {
-  button,
   card,
   choice,
   filter,
@@ -24,6 +24,7 @@ import {
   serviceLink,
   table,
   tabs,
+  writeButton,
 } from '../ui.js';
 
 /** @param {number} value */
@@ -49,7 +50,7 @@ export function view() {
     heading(
       t('services'),
       namespaceId ? t('servicesIn', namespaceName(namespaceId)) : t('servicesLead'),
-      button([icon('plus'), t('createService')], () => createService(), 'primary'),
+      writeButton('services', anyIn(namespaceId), [icon('plus'), t('createService')], () => createService(), 'primary'),
     ),
     applications
       ? tabs(

@@ -75,6 +75,7 @@ export default {
   createService: 'Create service',
   ephemeralEffect: 'Applications register their instances, which leave when the connection or the heartbeats end.',
   persistentEffect: 'Instances stay until they are removed, and the server checks their health.',
+  operateThere: 'the permission "operate" on this service',
   createdStays: 'The service then stays until it is deleted, even without instances.',
   serviceSettings: 'Settings',
   protectionThreshold: 'Protection threshold',
@@ -113,12 +114,13 @@ export default {
     'Subscribers are told at once, but calls can go on: Spring Cloud’s load balancer caches a list for 35 s by default, and other clients poll. Wait for them before you stop an instance.',
   disabledUntilEnabled: 'It stays disabled until you enable it.',
   disabledUntilExpiry: 'At the expiry it gets traffic again by itself.',
-  disableScope:
-    'This holds for whatever registers in this service at {0}, also after a restart. At another address or port, the application gets traffic.',
+  overrideScope:
+    'This holds for whatever registers in this service at {0}, also after a restart. It does not follow the application to another address or port.',
   alsoServes: 'This address also serves {0}, so calls can still reach it. A drain takes it out of all services.',
   drainInstead: 'Drain instead',
   sharesExpiry:
     'The override of this address also sets a weight or metadata. The expiry chosen here replaces theirs: {0}.',
+  sharesDisabledExpiry: 'The override of this address also disables it. The expiry chosen here replaces that one: {0}.',
   editEffect:
     'Consumers get what you change instead of the registered values. Only the application can remove its keys.',
   untilUnregistered: 'This ends once the instance has been unregistered for a while, by default one minute.',
@@ -147,6 +149,7 @@ export default {
   lastResult: 'Latest check',
   sameSince: 'Same since',
   healthy: 'Healthy',
+  healthUnknown: 'Registered, health unknown',
   'passed.true': 'Passed',
   'passed.false': 'Failed',
   'passed.skipped': 'Skipped',
@@ -196,6 +199,7 @@ export default {
   // Address
   addressLead: 'All that a host or client publishes and subscribes to, in every namespace.',
   hosts: 'Hosts',
+  allMatches: 'Show all matches',
   firstHosts: 'First page',
   moreInstances: 'Further instances: {0}',
   ipOrHost: 'IP or host name',
@@ -221,6 +225,7 @@ export default {
   minPercent: 'Minimum share (%)',
   warmUpSeconds: 'Warm-up (seconds)',
   defaultRuleEffect: 'This applies to every service of the namespace that has no rule of its own.',
+  ruleWithoutService: 'This service does not exist now. The rule is stored, and applies once it does.',
   removeRuleEffect: 'The service then follows the default of its namespace, if there is one.',
   removeDefaultRuleEffect:
     'All services of the namespace without a rule of their own then show every zone, without a warm-up.',
@@ -273,7 +278,17 @@ export default {
   whoHas: 'Consumers that still have {0}',
   declares: 'Declares {0}',
   mayHave: 'May have it: see the note below',
-  noneHas: 'No matching subscriber has {0} in its last acknowledged list.',
+  notConfirmed: 'Do not stop it yet.',
+  'obstacle.holders': 'These subscribers have it.',
+  'obstacle.emptied':
+    '{0} has no other serving instance, and some clients ignore an empty list. Start another instance and wait for it, or stop these subscribers.',
+  'obstacle.unreachable': 'The member {0} does not answer, so its subscribers are unknown.',
+  'obstacle.reconnecting': 'Subscribers of the member {0} may still be reconnecting, and are missing here until then.',
+  'obstacle.misspelled': 'A member that is not upgraded yet knows the address only as {0}.',
+  'doubt.udp': '{0} may miss the push over UDP, and poll every 10 s. Subscriptions: {1}.',
+  'doubt.mirror': '{0} serves another site. Drain and wait there too. Subscriptions: {1}.',
+  'doubt.last-instance': '{0} may have kept it as the last instance of a service that it has left. Subscriptions: {1}.',
+  noneHas: 'No matching subscriber has {0}. Clients that poll or cache may still call it.',
   application: 'Application',
   member: 'Member',
   sent: 'Revision sent',

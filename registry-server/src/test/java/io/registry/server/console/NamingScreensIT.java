@@ -94,7 +94,7 @@ class NamingScreensIT extends BrowserSuite {
 
             tab.go("address?ip=127.48.0.0/31").inChinese(() -> {
                 tab.click("^\\s*摘流\\s*$").confirm().sees("已摘流，但消费者可能仍在调用它。");
-                toast.getByText("谁还未更新？").click();
+                toast.getByText("谁还持有它？").click();
                 tab.seesRow("stuck-app", "leaving");
             });
         } finally {
@@ -313,7 +313,9 @@ class NamingScreensIT extends BrowserSuite {
 
     private Locator disableDialog(String ip) {
         tab.row(ip).first().locator("button:has-text('Disable')").click();
-        return tab.sees("until you enable it").page().locator("dialog");
+        Locator dialog = tab.sees("until you enable it").page().locator("dialog");
+        assertThat(dialog.locator("[aria-busy]")).hasCount(0);
+        return dialog;
     }
 
     @Test
@@ -333,7 +335,7 @@ class NamingScreensIT extends BrowserSuite {
                     .contains("\"metadata\":{\"canary\":\"yes\"}")
                     .doesNotContain("weight", "expiresAtMillis");
 
-            api.call("PUT", "admin/ns/override?serviceName=edited&scope=incarnation&ip=127.0.3.1&port=8080&weight=7");
+            api.call("PUT", "admin/ns/override?serviceName=edited&scope=address&ip=127.0.3.1&port=8080&weight=7");
             tab.click("Undo").sees("changed meanwhile").seesRow("127.0.3.1", "registered: 1");
             tab.click("End override").confirm();
             api.await("admin/ns/override/list?serviceName=edited", "scope");
