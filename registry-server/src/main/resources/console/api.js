@@ -14,6 +14,8 @@ const KINDS = {
   503: 'not-ready',
 };
 const TIMEOUT_MILLIS = 60_000;
+/** Linux allows 128 KB for an argument. */
+const ARGUMENT_CHARS_MAX = 100_000;
 
 /**
  * The options of every request. A proxy may rewrite `Host`, use `Authorization`, or redirect to its own login.
@@ -130,10 +132,18 @@ export function curl(call) {
   if (isForm(call)) options.push(...[...query(params)].map(formField));
   else url.search = query(params).toString();
   if (file) options.push(`-F ${quote(`file=@${/[,;"]/.test(file.name) ? JSON.stringify(file.name) : file.name}`)}`);
-  if (json !== undefined) options.push(`-H 'Content-Type: application/json' -d ${quote(JSON.stringify(json))}`);
+  // A text may hold secrets. Its placeholder is no JSON, so it cannot be stored by mistake.
+  const body = JSON.stringify(json, (name, value) => (name === 'content' ? null : value))?.replaceAll(
+    '"content":null',
+    '"content":TEXT',
+  );
+  const piped = body?.length > ARGUMENT_CHARS_MAX;
+  if (body) options.push(`-H 'Content-Type: application/json' -d ${piped ? '@-' : quote(body)}`);
   if (saveAs) options.push(`-o ${quote(saveAs)}`);
   const user = session.user ? ` -u ${quote(session.user.username)}` : '';
-  return [`curl${user} -X ${method} ${quote(url.href)}`, ...options].join(' ');
+  return [`${piped ? `printf %s ${quote(body)} | ` : ''}curl${user} -X ${method} ${quote(url.href)}`, ...options].join(
+    ' ',
+  );
 }
 
 /** @param {[string, string]} parameter */

@@ -248,8 +248,13 @@ function header({title, sort, kind}, prefix) {
   </th>`;
 }
 
-/** @param {Page<unknown>} page */
+/** From beyond the last page, it leads to that one. @param {Page<unknown>} page */
 export function pager({pageNumber, pagesAvailable, totalCount}, name = 'pageNo') {
+  const last = Math.max(1, pagesAvailable);
+  if (pageNumber > last && pageNumber === Number(route().params[name])) {
+    history.replaceState(null, '', here({...route().params, [name]: last}));
+    redraw();
+  }
   if (pagesAvailable < 2 && pageNumber < 2) return nothing;
   return html`<div class="pager">
     <span>${t('pageOf', pageNumber, pagesAvailable, totalCount)}</span>

@@ -7,9 +7,10 @@ import {once} from '../live.js';
 import {link} from '../route.js';
 import {t} from '../text.js';
 import {loaded} from '../ui.js';
+import {changeEntry, setsNote, undoing} from './change-sets.js';
 import {sideBySide} from './diff.js';
-import {audience, configPermission, entryKey, fullName, guard, messageField} from './editor.js';
-import {healing, healingHint, undoChange} from './rollback.js';
+import {audience, configPermission, entryKey, fullName, messageField} from './editor.js';
+import {healing, healingHint} from './rollback.js';
 
 /** @typedef {Details & {content: string, appName: string, encryptedDataKey?: string}} Text */
 
@@ -53,13 +54,12 @@ export function comparison(before, after, beforeLabel, afterLabel, picked) {
 
 /** Stores the text of a change again. @param {Key} key @param {string} nid @param {Entry | null} present */
 export function rollBack(key, nid, present) {
-  let restored = '';
   propose({
-    title: t(present ? 'rollBack' : 'restoreEntry'),
+    ...undoing(() => key.namespaceId),
+    title: () => t(present ? 'rollBack' : 'restoreEntry'),
     subject: fullName(key),
     fields: [messageField()],
     need: configPermission('operate', key),
-    guard: guard(key, present),
     ready: () => Boolean(heldText(key, nid).data),
     effect: () => [
       loaded(
@@ -69,13 +69,9 @@ export function rollBack(key, nid, present) {
       ),
       audience(key),
       healingHint(key),
+      setsNote(),
     ],
-    calls({message}) {
-      restored = heldText(key, nid).data?.content ?? '';
-      const params = {...entryKey(key), nid, casMd5: present?.md5 ?? null, message};
-      return healing({method: 'POST', path: 'admin/cs/history/rollback', params});
-    },
-    undo: present ? () => undoChange(present, restored) : undefined,
-    done: () => location.assign(link('entry', entryKey(key))),
+    calls: ({message}) => healing(changeEntry(key, present, {nid}, {message})),
+    next: () => link('entry', entryKey(key)),
   });
 }

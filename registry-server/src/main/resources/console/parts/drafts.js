@@ -7,8 +7,8 @@ import {dataKeyOf} from './editor.js';
 /**
  * @typedef {{content: string, type: string, desc: string, configTags: string, appName: string,
  *   encryptedDataKey: string}} Values
- * @typedef {{id: string, owner?: string, key: Key, base: Entry | null, values: Values}} Draft The base is what a save
- *   will replace. The type of a new entry is empty while it follows the extension.
+ * @typedef {{id: string, owner?: string, key: Key, base: Entry | null, values: Values, message?: string}} Draft
+ *   The base is what a save will replace. The type of a new entry is empty while it follows the extension.
  */
 
 /** @type {Set<Draft>} */
@@ -80,6 +80,12 @@ export function merged({base, values}, theirs) {
 export function rebase(draft, theirs) {
   draft.values = merged(draft, theirs);
   draft.base = theirs;
+}
+
+/** Takes from a draft what it has only from its base. @param {Draft} draft */
+export function detach(draft) {
+  draft.values = {...valuesOf(null), ...edits(draft.values, draft.base), content: draft.values.content};
+  draft.base = null;
 }
 
 // Edits from before a login belong to the user who logs in.

@@ -1,5 +1,5 @@
-// What the screens about one configuration entry share. Writes are compare-and-set, so they never overwrite an unseen text.
-/** @import {Call, Params, Result} from '../types.js' */
+// What the screens about one configuration entry share.
+/** @import {Result} from '../types.js' */
 /** @import {Entry, Key, Listener, Listeners} from '../types/entry.js' */
 import {get} from '../api.js';
 import {html, nothing} from '../lit.js';
@@ -11,7 +11,7 @@ import {notice, tabs} from '../ui.js';
 import {nameOf} from './applications.js';
 
 const PATH = 'admin/cs/config';
-/** Matches no text, so the write succeeds only if the entry does not exist. */
+/** Matches no text, so the write succeeds only if the release does not exist. */
 export const ABSENT = '0';
 const LISTENERS_NAMED = 6;
 const CATCH_UP_MILLIS = 2_000;
@@ -40,8 +40,9 @@ export const place = ({namespaceId, groupName}) => `${namespaceName(namespaceId)
 export const fullName = key => `${place(key)} / ${key.dataId}`;
 
 /** The reason for a change, which its version keeps. */
-export const messageField = () => ({
+export const messageField = (value = '') => ({
   name: 'message',
+  value,
   label: t('changeMessage'),
   placeholder: t('changeMessageHint'),
   optional: true,
@@ -92,25 +93,10 @@ function readAgain(result) {
   outdated = result && {result, timer: setTimeout(repeat, CATCH_UP_MILLIS)};
 }
 
-/** @param {Key} key @param {Params} params @returns {Call} */
-export const publish = (key, params) => ({method: 'POST', path: PATH, params: {...entryKey(key), ...params}});
+/** Changes with all that a write replaces. A new text leaves the rule of a release alone. @param {Entry | null} [entry] */
+export const stateOf = entry => (entry ? `${entry.md5} ${entry.grayName ? '' : entry.modifyTime}` : '');
 
-/** Writes an entry as it was. @param {Entry} entry @param {string} casMd5 */
-export function republish(entry, casMd5) {
-  const {type, appName, content, desc = null, configTags = null} = entry;
-  return publish(entry, {type, appName, encryptedDataKey: dataKeyOf(entry), content, desc, configTags, casMd5});
-}
-
-/** All that a write replaces. @param {Entry | null} [entry] */
-export const stateOf = entry =>
-  entry
-    ? JSON.stringify([entry.md5, entry.type, entry.desc, entry.configTags, entry.appName, entry.encryptedDataKey])
-    : '';
-
-/**
- * The server compares only texts, and a publication accepts any MD5 for a removed entry.
- * @param {Key} key @param {Entry | null} seen
- */
+/** For a write that is derived from the base text, but does not replace it. @param {Key} key @param {Entry | null} seen */
 export function guard(key, seen) {
   async function read() {
     const {data, failure} = await readEntry(key);

@@ -1,5 +1,5 @@
 // What the screens about many configuration entries share.
-/** @import {Page} from '../types.js' */
+/** @import {Page, Result} from '../types.js' */
 /** @import {Entry} from '../types/entry.js' */
 /** @import {Name, Preview} from '../types/entries.js' */
 /** @import {Field} from '../action.js' */
@@ -10,6 +10,7 @@ import {may, mayAny} from '../rights.js';
 import {route} from '../route.js';
 import {count, t, term} from '../text.js';
 import {notice} from '../ui.js';
+import {setsNote} from './change-sets.js';
 
 export const PAGE_SIZE = 50;
 export const NAMES_SHOWN = 6;
@@ -38,13 +39,13 @@ export const releasesIn = namespaceId => watch('admin/cs/config/gray/list', {nam
 
 /**
  * Warns if some of these entries have gray releases, or may have.
- * @param {string} warning @param {string} namespaceId @param {Name[]} [names] Absent if they are not known.
+ * @param {string} warning @param {string} namespaceId @param {Name[]} names
  */
 export function grayWarning(warning, namespaceId, names) {
   const {pageItems = [], totalCount = 0} = releasesIn(namespaceId) ?? {};
   const keys = new Set(pageItems.map(nameKey));
-  const found = names?.filter(name => keys.has(nameKey(name))) ?? [];
-  const unsure = totalCount > (names ? pageItems.length : 0);
+  const found = names.filter(name => keys.has(nameKey(name)));
+  const unsure = totalCount > pageItems.length;
   return found.length || unsure
     ? [notice('warn', warning), found.length ? someNames(found, found.length) : nothing]
     : nothing;
@@ -102,12 +103,17 @@ export const policyField = when => ({
   when,
 });
 
-/** How many entries a policy writes. @param {Preview | undefined} preview @param {string} [policy] */
-export const written = (preview, policy) =>
-  preview ? preview.added.length + (policy === 'OVERWRITE' ? preview.changed.length : 0) : 0;
+/** How many change sets a policy takes. @param {Preview | undefined} preview @param {string} [policy] */
+export const setsOf = (preview, policy) => preview?.changeSets[policy === 'OVERWRITE' ? 'overwrite' : 'skip'] ?? 0;
 
-/** @param {Preview} preview @param {string} namespaceId @param {string} [policy] */
-export function policyEffect({added, changed, equal}, namespaceId, policy) {
+/** What the calls of an import or a clone have written. @param {Result<{succCount: number}>[]} results */
+export const writtenCount = results => entryCount(results.reduce((sum, {data}) => sum + (data?.succCount ?? 0), 0));
+
+/** @param {Preview[]} previews @param {string} namespaceId @param {string} [policy] */
+export function policyEffect(previews, namespaceId, policy) {
+  const added = previews.flatMap(each => each.added);
+  const changed = previews.flatMap(each => each.changed);
+  const equal = previews.flatMap(each => each.equal);
   const replacing = policy === 'OVERWRITE';
   return [
     added.length ? html`<p>${t('policy.creates', entryCount(added.length))}</p>` : nothing,
@@ -117,5 +123,6 @@ export function policyEffect({added, changed, equal}, namespaceId, policy) {
       : nothing,
     equal.length ? html`<p>${t('policy.equal', entryCount(equal.length))}</p>` : nothing,
     grayWarning(t('gray.manyLeftOut'), namespaceId, replacing ? [...added, ...changed] : added),
+    setsNote(previews.reduce((sum, each) => sum + setsOf(each, policy), 0)),
   ];
 }

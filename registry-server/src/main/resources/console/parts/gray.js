@@ -22,6 +22,7 @@ const OFFERED_MAX = 50;
 const TYPING_MILLIS = 300;
 
 /** @typedef {(typeof KINDS)[number]} Kind */
+/** @typedef {Pick<Action, 'effect' | 'guard' | 'done'> & {message?: string}} Editor What the editor adds to a dialog. */
 
 /** @param {Rule} rule @returns {Kind} */
 const kindOf = rule => KINDS.find(kind => rule[kind] !== undefined) ?? 'addresses';
@@ -219,7 +220,7 @@ function preview(key, present) {
 
 /**
  * @param {Key} key @param {{content: string, encryptedDataKey: string, type?: string}} text
- * @param {Pick<Action, 'effect' | 'guard' | 'done'>} editor What the editor adds.
+ * @param {Editor} editor
  */
 export function startRelease(key, text, editor) {
   const who = preview(key);
@@ -227,13 +228,13 @@ export function startRelease(key, text, editor) {
   const isTaken = name => Boolean(followListeners(key).data?.releases?.some(each => each.grayName === name?.trim()));
   propose({
     ...editor,
-    title: t('gray.start'),
+    title: () => t('gray.start'),
     subject: fullName(key),
     need: configPermission('operate', key),
     fields: [
       {name: 'grayName', label: t('gray.name'), value: key.grayName ?? (isTaken('canary') ? '' : 'canary')},
       ...ruleFields(key, {}),
-      messageField(),
+      messageField(editor.message),
     ],
     effect: values => [
       isTaken(values.grayName) ? notice('warn', t('gray.taken', values.grayName ?? '')) : who(values),
@@ -251,15 +252,15 @@ function reached(release) {
   return html`<p>${t('listenersReached', share.total)} ${named(data?.listeners.pageItems ?? [], share.total)}</p>`;
 }
 
-/** @param {GrayText} release @param {{content: string, encryptedDataKey: string}} text @param {Pick<Action, 'effect' | 'done'>} editor */
+/** @param {GrayText} release @param {{content: string, encryptedDataKey: string}} text @param {Editor} editor */
 export function changeText(release, text, editor) {
   propose({
     ...editor,
     ...about(release),
     // A new text leaves the rule alone, so that may have changed.
     guard: undefined,
-    title: t('save'),
-    fields: [messageField()],
+    title: () => t('save'),
+    fields: [messageField(editor.message)],
     effect: values => [editor.effect(values), reached(release)],
     calls: ({message}) => put(release, {grayName: release.grayName, ...text, casMd5: release.md5, message}),
   });
@@ -273,7 +274,7 @@ export function widen(release) {
   const condition = {grayName: release.grayName, casMd5: release.md5};
   propose({
     ...about(release),
-    title: t('gray.widen'),
+    title: () => t('gray.widen'),
     fields: [...ruleFields(release, release), messageField()],
     effect: preview(release, release),
     calls: values => put(release, {...condition, ...ruleOf(values), message: values.message}),
@@ -288,7 +289,7 @@ export function promote(release, plain) {
   const casMd5 = release.replacesEdit && plain ? plain.md5 : 'unedited';
   propose({
     ...about(release),
-    title: t('gray.promote'),
+    title: () => t('gray.promote'),
     fields: [messageField()],
     effect: () => [
       html`<p>${t('gray.promoteEffect')}</p>`,
@@ -309,7 +310,7 @@ export function stop(release) {
   const {grayName, content, type} = release;
   propose({
     ...about(release),
-    title: t('gray.stop'),
+    title: () => t('gray.stop'),
     fields: [messageField()],
     dangerous: true,
     effect: () => [

@@ -1,27 +1,35 @@
 /** @import {Result} from '../types.js' */
 /** @import {Entry} from '../types/entry.js' */
-/** @import {Comparison, Name, State} from '../types/entries.js' */
+/** @import {Compared, Comparison, Name, State} from '../types/entries.js' */
 import {propose} from '../action.js';
-import {send} from '../api.js';
+import {get, send} from '../api.js';
 import {html, nothing} from '../lit.js';
-import {once, refresh} from '../live.js';
+import {once, refresh, snapshot} from '../live.js';
 import {NAMESPACES, namespaceName} from '../namespaces.js';
+import {announce} from '../outcome.js';
+import {BATCH_MAX, cloneEntries} from '../parts/batches.js';
+import {changeEntry, setsNote, undoing} from '../parts/change-sets.js';
 import {comparison} from '../parts/changes.js';
 import {configurationTabs} from '../parts/configuration-tabs.js';
 import {merged} from '../parts/diff.js';
-import {ABSENT, audience, configPermission, dataKeyOf, entryKey, guard} from '../parts/editor.js';
-import {isCiphertext, messageField, republish} from '../parts/editor.js';
+import {audience, configPermission, dataKeyOf, entryKey, isCiphertext, messageField} from '../parts/editor.js';
 import {PAGE_SIZE, entryCount, fieldNames, listableNamespaces} from '../parts/entries.js';
 import {mayChange, nameKey, tally, wrapping} from '../parts/entries.js';
 import {formatOf, hasSyntaxCheck} from '../parts/formats.js';
+import {isRevealed, revealButton} from '../parts/secrets.js';
+import {selecting} from '../parts/selection.js';
 import {slips} from '../parts/slips.js';
+import {changesAllShown} from '../rights.js';
 import {chosenNamespace, here, link, redraw, route} from '../route.js';
 import {t} from '../text.js';
-import {badge, button, card, choice, command, filter, filters, heading, icon} from '../ui.js';
+import {badge, button, card, choice, command, failed, filter, filters, heading, icon} from '../ui.js';
 import {linkButton, loaded, notice, pager, table} from '../ui.js';
 
 const TONES = /** @type {const} */ ({different: 'warn', onlyHere: 'plain', onlyThere: 'plain', equal: 'good'});
 const STATES = /** @type {State[]} */ (Object.keys(TONES));
+/** The entries that a clone would change in the other namespace. @type {State[]} */
+const SOURCES = ['different', 'onlyHere'];
+const KEYS_SHOWN = 20;
 
 export function view() {
   const namespaceId = chosenNamespace();
@@ -50,7 +58,16 @@ function overview(namespaceId, other) {
   return [
     filters(
       choice('other', t('compare.with', namespaceName(namespaceId)), [['', t('entries.choose')], ...others]),
-      other ? [filter('search', t('search'), t('entries.searchHint')), filter('group', t('group'))] : nothing,
+      other
+        ? [
+            filter('search', t('search'), t('entries.searchHint')),
+            filter('group', t('group')),
+            choice('byKey', t('compare.texts'), [
+              ['', t('compare.whole')],
+              ['true', t('compare.byKey')],
+            ]),
+          ]
+        : nothing,
     ),
     other ? differences(namespaceId, other) : html`<p class="empty">${t('compare.chooseFirst')}</p>`,
   ];
@@ -58,7 +75,7 @@ function overview(namespaceId, other) {
 
 /** @param {string} namespaceId @param {string} other */
 function differences(namespaceId, other) {
-  const {search, group, state, pageNo} = route().params;
+  const {search, group, state, pageNo, byKey} = route().params;
   const path = 'admin/cs/config/compare';
   const both = {namespaceId, otherNamespaceId: other, pageSize: PAGE_SIZE};
   const shown = {keyword: search, groupName: group && `*${group}*`, state, pageNo};
@@ -73,40 +90,91 @@ function differences(namespaceId, other) {
     }));
   /** @param {Name} name */
   const pairLink = ({dataId, groupName}) => here({dataId, groupName, pageNo});
+  /** @param {Compared} row */
+  const clonable = row => SOURCES.includes(row.state) && mayChange({...row, namespaceId: other});
+
+  /** @param {Comparison} data */
+  function list(data) {
+    const {pageItems, totalCount} = data.entries;
+    const differing = SOURCES.reduce((sum, each) => sum + (state && state !== each ? 0 : data[each]), 0);
+    const offered = pageItems.filter(clonable);
+    const wholly = differing <= BATCH_MAX && changesAllShown(other);
+    const selection = selecting(offered, wholly ? differing : offered.length);
+    async function clone() {
+      const from = location.hash;
+      const all = selection.all && wholly ? await get(path, {...both, ...shown, pageNo: 1, pageSize: BATCH_MAX}) : {};
+      const {failure} = all;
+      if (failure) return announce(() => failed(failure, t('compare.need')));
+      const ids = (all.data?.entries.pageItems ?? offered).flatMap(row =>
+        clonable(row) && selection.has(row) ? (row.id ?? []) : [],
+      );
+      if (from === location.hash) cloneEntries({filter: {namespaceId}, batches: [{ids}], total: ids.length}, other);
+    }
+    const keys = byKey ? keyDifferences(pageItems, namespaceId, other) : undefined;
+    return card(
+      selection.count ? t('entries.selected', selection.count, totalCount) : entryCount(totalCount),
+      [
+        keys?.note,
+        table(
+          pageItems,
+          [
+            offered.length > 0 && selection.column,
+            {title: t('dataId'), cell: row => html`<a href=${pairLink(row)}>${wrapping(row.dataId)}</a>`},
+            {title: t('group'), cell: row => row.groupName},
+            {
+              title: t('compare.state'),
+              cell: row => badge(TONES[row.state], stateName(row.state, namespaceId, other)),
+            },
+            {
+              title: t('entries.differsIn'),
+              cell: row => (row.differences.length ? [fieldNames(row.differences), keys?.of(row)] : nothing),
+            },
+          ],
+          {key: nameKey},
+        ),
+        pager(data.entries),
+      ],
+      [
+        selection.selectAll,
+        selection.count ? button([icon('copy'), t('compare.clone', namespaceName(other))], clone) : nothing,
+        byKey ? revealButton() : nothing,
+        state ? linkButton(t('compare.showAll'), here({state: undefined})) : nothing,
+        button(t('compare.again'), refresh),
+      ],
+    );
+  }
   return loaded(
-    once(path, both, shown),
-    data => [
-      tally(counts(data)),
-      card(
-        entryCount(data.entries.totalCount),
-        [
-          table(
-            data.entries.pageItems,
-            [
-              {title: t('dataId'), cell: row => html`<a href=${pairLink(row)}>${wrapping(row.dataId)}</a>`},
-              {title: t('group'), cell: row => row.groupName},
-              {
-                title: t('compare.state'),
-                cell: row => badge(TONES[row.state], stateName(row.state, namespaceId, other)),
-              },
-              {
-                title: t('entries.differsIn'),
-                cell: row => (row.differences.length ? fieldNames(row.differences) : nothing),
-              },
-            ],
-            {key: nameKey},
-          ),
-          pager(data.entries),
-        ],
-        [
-          state ? linkButton(t('compare.showAll'), here({state: undefined})) : nothing,
-          button(t('compare.again'), refresh),
-        ],
-      ),
-      command({method: 'GET', path, params: {...both, ...shown}}),
-    ],
+    snapshot(path, both, shown),
+    data => [tally(counts(data)), list(data), command({method: 'GET', path, params: {...both, ...shown}})],
     t('compare.need'),
   );
+}
+
+/** The keys in which the texts of these rows differ. @param {Compared[]} rows @param {string} namespaceId @param {string} other */
+function keyDifferences(rows, namespaceId, other) {
+  const texts = rows.filter(row => row.differences.includes('content'));
+  if (!texts.length) return undefined;
+  const ids = texts.map(row => row.id).join();
+  const params = {namespaceId, otherNamespaceId: other, ids, showSecrets: isRevealed()};
+  const result = snapshot('admin/cs/config/compare/keys', params);
+  /** @param {string} [value] */
+  const shown = value => (value === undefined ? html`<i>${t('notSet')}</i>` : html`<code>${value || '""'}</code>`);
+  /** @param {Compared} row */
+  function of(row) {
+    if (!result.data || !texts.includes(row)) return nothing;
+    const found = result.data.rows.find(each => nameKey(each) === nameKey(row));
+    if (!found) return html`<small>${t(result.data.cursor ? 'compare.tooLong' : 'compare.sameKeys')}</small>`;
+    if (!found.keys) return html`<small>${t('compare.noKeys')}</small>`;
+    const more = found.omitted + found.keys.slice(KEYS_SHOWN).length;
+    return html`<ul class="key-differences">
+      ${found.keys
+        .slice(0, KEYS_SHOWN)
+        .map(({key, here, there}) => html`<li><code>${key}:</code> ${shown(here)} ≠ ${shown(there)}</li>`)}
+      ${more ? html`<li>${t('andMore', more)}</li>` : nothing}
+    </ul>`;
+  }
+  const order = t('compare.keyOrder', namespaceName(namespaceId), namespaceName(other));
+  return {of, note: loaded(result, () => html`<p class="footnote">${order}</p>`, t('compare.need'))};
 }
 
 /** One entry in both namespaces. @param {Name} name @param {string} namespaceId @param {string} other */
@@ -132,7 +200,7 @@ function pair(name, namespaceId, other) {
 
 /** @param {Name} name @param {string} namespaceId @returns {Result<Side>} */
 function read(name, namespaceId) {
-  const result = once('admin/cs/config', {namespaceId, ...name});
+  const result = snapshot('admin/cs/config', {namespaceId, ...name});
   return result.failure?.status === 404 ? {data: {namespaceId, ...name}} : result;
 }
 
@@ -222,19 +290,20 @@ function merge(content, target) {
 function copy(source, target, lead) {
   const entry = /** @type {Entry} */ ({...source, namespaceId: target.namespaceId});
   const into = namespaceName(target.namespaceId);
-  const call = republish(entry, target.md5 ?? ABSENT);
-  const clearAppName = target.appName && !source.appName ? true : undefined;
+  const {content, type, appName, desc = '', configTags = ''} = entry;
+  const change = {content, type, appName, desc, configTags, encryptedDataKey: dataKeyOf(entry)};
   propose({
-    title: t('compare.copyTo', into),
+    ...undoing(() => target.namespaceId),
+    title: () => t('compare.copyTo', into),
     subject: nameKey(entry),
     need: configPermission('operate', target),
-    guard: guard(entry, stored(target)),
     fields: [messageField()],
     effect: () => [
       lead(),
       comparison(stored(target), entry, t('compare.now', into), t('compare.afterwards')),
       audience(entry),
+      setsNote(),
     ],
-    calls: ({message}) => ({...call, params: {...call.params, clearAppName, message}}),
+    calls: ({message}) => changeEntry(entry, target, change, {message}),
   });
 }

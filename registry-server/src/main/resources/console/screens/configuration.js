@@ -2,7 +2,7 @@
 /** @import {Row} from '../types/entries.js' */
 /** @import {Filter} from '../parts/batches.js' */
 import {html, nothing} from '../lit.js';
-import {once, watch} from '../live.js';
+import {polled, watch} from '../live.js';
 import {NAMESPACES, namespaceName} from '../namespaces.js';
 import {declared} from '../parts/applications.js';
 import {cloneEntries, deleteEntries, exportEntries, withEntries} from '../parts/batches.js';
@@ -20,8 +20,9 @@ import {
 } from '../parts/entries.js';
 import {showExamples} from '../parts/examples.js';
 import {ruleText} from '../parts/gray.js';
+import {select, selecting} from '../parts/selection.js';
 import {changesAllShown, may, mayAny} from '../rights.js';
-import {chosenNamespace, here, link, redraw, route} from '../route.js';
+import {chosenNamespace, here, link, route} from '../route.js';
 import {count, t} from '../text.js';
 import {
   ago,
@@ -42,24 +43,14 @@ import {
 
 const TYPES = ['yaml', 'properties', 'json', 'xml', 'toml', 'html', 'text'];
 
-/** Rows of the shown page, or all that match. Another page or filter clears it, so nothing unseen stays selected. */
-let selection = {of: '', ids: /** @type {Set<string>} */ (new Set()), all: false};
-
-/** @param {string[]} ids */
-function select(ids, all = false) {
-  selection = {of: selection.of, ids: new Set(ids), all};
-  redraw();
-}
-
-addEventListener('hashchange', () => select([]));
-
 export function view() {
   const namespaceId = chosenNamespace();
+  const creations = [
+    linkButton([icon('upload'), t('import.title')], link('import')),
+    linkButton([icon('plus'), t('entries.new')], link('edit'), 'primary'),
+  ];
   return [
-    heading(t('configuration'), t('entries.lead'), [
-      mayChangeAny(namespaceId) ? linkButton([icon('upload'), t('import.title')], link('import')) : nothing,
-      linkButton([icon('plus'), t('entries.new')], link('edit'), 'primary'),
-    ]),
+    heading(t('configuration'), t('entries.lead'), mayChangeAny(namespaceId) ? creations : nothing),
     configurationTabs(),
     namespaceId === 'public' ? otherNamespaces(namespaceId) : nothing,
     mayAny('discover', 'configuration', namespaceId)
@@ -70,7 +61,7 @@ export function view() {
 
 /** Until the user has chosen a namespace, the screen shows the default one, which is often empty. @param {string} shown */
 function otherNamespaces(shown) {
-  const others = once(NAMESPACES, {counts: true}).data?.filter(each => each.entries && each.namespaceId !== shown);
+  const others = polled(NAMESPACES, {counts: true}).data?.filter(each => each.entries && each.namespaceId !== shown);
   if (!others?.length) return nothing;
   return html`<div class="tools other-namespaces">
     <span>${t('entries.elsewhere')}</span>
@@ -110,7 +101,7 @@ function releases(namespaceId) {
       ],
       configPermission('discover', {namespaceId}),
     ),
-    linkButton(t('import.showEntries'), link('configuration')),
+    linkButton(t('entries.show'), link('configuration')),
   );
 }
 
@@ -125,13 +116,12 @@ function list(namespaceId) {
     configTags: tag,
   };
   const listed = {...criteria, generated: unfolded ? undefined : false};
-  const of = JSON.stringify([namespaceId, listed, sort, pageNo]);
-  if (selection.of !== of) selection = {of, ids: new Set(), all: false};
   const entries = watch('admin/cs/config/list', {namespaceId, pageSize: PAGE_SIZE}, {...listed, sort, pageNo});
   const generated = watch('admin/cs/config/list', {namespaceId, generated: true, pageSize: 1}, criteria).data
     ?.totalCount;
   const filtered = generated || Object.values(criteria).some(Boolean);
-  const none = may('discover', 'configuration', {namespaceId}) ? 'entries.none' : 'entries.notYours';
+  const empty = mayChangeAny(namespaceId) ? 'entries.none' : 'entries.noneToRead';
+  const none = may('discover', 'configuration', {namespaceId}) ? empty : 'entries.notYours';
   const inForce = releasesIn(namespaceId)?.totalCount;
   return [
     inForce
@@ -160,48 +150,32 @@ function list(namespaceId) {
 
 /** @param {Page<Row>} page @param {Filter} matching @param {unknown} empty */
 function results(page, matching, empty) {
-  const shown = page.pageItems.map(row => row.id);
-  const chosen = selection.all ? shown : shown.filter(id => selection.ids.has(id));
-  const wholePage = chosen.length === shown.length;
-  const selected = selection.all ? matching : {namespaceId: matching.namespaceId, ids: chosen.join()};
-  const rows = selection.all ? undefined : page.pageItems.filter(row => chosen.includes(row.id));
-  const deletable = rows ? rows.every(mayChange) : changesAllShown(matching.namespaceId);
+  const {all, count: chosen, rows, exceptIds, column, selectAll} = selecting(page.pageItems, page.totalCount);
+  const selected = all
+    ? {...matching, exceptIds: exceptIds.join()}
+    : {namespaceId: matching.namespaceId, ids: rows.map(row => row.id).join()};
+  const deletable = all ? changesAllShown(matching.namespaceId) : rows.every(mayChange);
   const gray = new Set(releasesIn(matching.namespaceId)?.pageItems.map(nameKey));
   const tools = [
     button([icon('download'), t('export.title')], () =>
-      withEntries(chosen.length ? selected : {...matching, generated: undefined}, exportEntries),
+      withEntries(chosen ? selected : {...matching, generated: undefined}, exportEntries),
     ),
-    chosen.length && cloneTargets().length
+    chosen && cloneTargets().length
       ? button([icon('copy'), t('clone.title')], () => withEntries(selected, cloneEntries))
       : nothing,
-    chosen.length && deletable
+    chosen && deletable
       ? button([icon('remove'), t('entries.delete')], () =>
-          withEntries(selected, found => deleteEntries(found, () => select([]), rows)),
+          withEntries(selected, found => deleteEntries(found, () => select([])), true),
         )
       : nothing,
   ];
-  const selectAll =
-    chosen.length && !selection.all && page.totalCount > chosen.length
-      ? button(t('entries.selectAll', page.totalCount), () => select([], true), 'select-all')
-      : nothing;
   return card(
-    chosen.length
-      ? t('entries.selected', selection.all ? page.totalCount : chosen.length, page.totalCount)
-      : entryCount(page.totalCount),
+    chosen ? t('entries.selected', chosen, page.totalCount) : entryCount(page.totalCount),
     [
       table(
         page.pageItems,
         [
-          {
-            kind: 'select',
-            title: checkbox(t('entries.selectPage'), wholePage, chosen.length > 0, () =>
-              select(wholePage ? [] : shown),
-            ),
-            cell: ({id, dataId, groupName}) =>
-              checkbox(t('entries.select', dataId, groupName), chosen.includes(id), false, () =>
-                select(chosen.includes(id) ? chosen.filter(other => other !== id) : [...chosen, id]),
-              ),
-          },
+          column,
           {title: t('dataId'), sort: 'dataId', cell: row => name(row, gray.has(nameKey(row)))},
           {title: t('group'), sort: 'group', cell: row => row.groupName},
           {title: t('type'), cell: row => row.type},
@@ -217,19 +191,9 @@ function results(page, matching, empty) {
       ),
       pager(page),
     ],
-    shown.length ? [selectAll, tools] : nothing,
+    page.pageItems.length ? [selectAll, tools] : nothing,
   );
 }
-
-/** @param {string} label @param {boolean} checked @param {boolean} partly @param {() => void} toggle */
-const checkbox = (label, checked, partly, toggle) =>
-  html`<input
-    type="checkbox"
-    aria-label=${label}
-    .checked=${checked}
-    .indeterminate=${partly && !checked}
-    @change=${toggle}
-  />`;
 
 /** @param {Row} row @param {boolean} gray */
 const name = (row, gray) =>

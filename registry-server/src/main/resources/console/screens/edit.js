@@ -9,9 +9,11 @@ import {html, keyed, nothing} from '../lit.js';
 import {refresh} from '../live.js';
 import {namespaceName} from '../namespaces.js';
 import {announce} from '../outcome.js';
+import {changeEntry, setsNote, undoing} from '../parts/change-sets.js';
 import {comparison} from '../parts/changes.js';
 import {Code} from '../parts/code.js';
 import {
+  detach,
   dropDraft,
   edits,
   findDraft,
@@ -24,7 +26,6 @@ import {
   tidy,
 } from '../parts/drafts.js';
 import {
-  ABSENT,
   audience,
   chosenEntry,
   configPermission,
@@ -36,17 +37,16 @@ import {
   leftOut,
   messageField,
   place,
-  publish,
   readEntry,
   stateOf,
   trailTo,
 } from '../parts/editor.js';
-import {mayChange} from '../parts/entries.js';
+import {mayChange, mayChangeAny} from '../parts/entries.js';
 import {formatOf, hasSyntaxCheck, typeByExtension, TYPES} from '../parts/formats.js';
-import {undoChange} from '../parts/rollback.js';
 import {changeText, followRelease, readRelease, startRelease} from '../parts/gray.js';
 import {MASK} from '../parts/secrets.js';
 import {slips} from '../parts/slips.js';
+import {writablePlace} from '../rights.js';
 import {link, redraw, route} from '../route.js';
 import {t, time} from '../text.js';
 import {badge, button, card, failed, heading, linkButton, loaded, notice, valueOf} from '../ui.js';
@@ -68,6 +68,7 @@ const CHECKED_WHILE_TYPING_MAX = 100_000;
  * @property {boolean} [toSome] Whether the last save was to start a gray release.
  * @property {boolean} [busy]
  * @property {HTMLDialogElement | null} [dialog] That of the last save.
+ * @property {string} [message] What has been typed into that dialog.
  */
 
 /** @type {WeakMap<Draft, Work>} */
@@ -101,6 +102,7 @@ export function view() {
   if (theirs !== undefined && (!draft || (key.dataId && differs() && !isEdited(draft)))) {
     if (draft) dropDraft(draft);
     draft = startDraft(key, theirs);
+    if (!key.dataId && !route().params.groupName) draft.key.groupName = writablePlace('configuration').groupName;
   }
   const trail = trailTo(key.dataId ? chosenEntry() : undefined);
   if (!draft)
@@ -112,11 +114,20 @@ export function view() {
   // A save has succeeded, perhaps without its answer.
   if (theirs && differs() && matches(filled(draft), theirs)) rebase(draft, theirs);
   const work = workOn(draft);
-  if (differs()) work.dialog?.close();
+  if (differs() && work.dialog?.open) {
+    draft.message = work.message;
+    work.dialog.close();
+  }
   shown = {draft, key};
   const error = work.syntax?.data?.valid === false ? work.syntax.data : undefined;
   const back = key.dataId ? overview(key) : link('configuration');
   const title = key.grayName ? t('gray.named', key.grayName) : t(draft.base ? 'editEntry' : 'createNamed', key.dataId);
+  const saving = [
+    key.grayName ? nothing : button(t('gray.start'), () => save(work, true)),
+    html`<button type="button" class="primary" aria-disabled=${Boolean(work.busy)} @click=${() => save(work)}>
+      ${t('save')}
+    </button>`,
+  ];
   return keyed(
     draft,
     html`<div class="editing" @keydown=${(/** @type {KeyboardEvent} */ event) => saveByKey(event, work)}>
@@ -127,21 +138,21 @@ export function view() {
           isEdited(draft)
             ? [badge('warn', t('unsaved')), button(t('discard'), () => discard(work, back))]
             : linkButton(t('cancel'), back),
-          !key.grayName && (!key.dataId || mayChange(key)) ? button(t('gray.start'), () => save(work, true)) : nothing,
-          html`<button type="button" class="primary" aria-disabled=${Boolean(work.busy)} @click=${() => save(work)}>
-            ${t('save')}
-          </button>`,
+          maySave(draft) ? saving : nothing,
         ],
         trail,
       )}
       ${otherEditors(key).map(user => notice('warn', t('editsOfUser', user)))}
-      ${key.dataId && !mayChange(key) ? notice('warn', t('readOnlyEntry', configPermission('operate', key))) : nothing}
+      ${maySave(draft) ? nothing : notice('warn', t('readOnlyEntry', configPermission('operate', draft.key)))}
       ${differs() ? conflict(work, theirs ?? null) : nothing} ${encryption(draft)}
       ${key.dataId && !key.grayName ? leftOut(key) : nothing} ${key.grayName ? nothing : details(work, !key.dataId)}
       ${work.code.view(format(draft), error, isCiphertext(draft.values))} ${verdict(work, error)}
     </div>`,
   );
 }
+
+/** @param {Draft} draft */
+const maySave = ({key}) => (key.dataId && key.groupName ? mayChange(key) : mayChangeAny(key.namespaceId));
 
 addEventListener('hashchange', remindOfEdits);
 
@@ -160,7 +171,7 @@ function remindOfEdits() {
   if (!isEdited(left.draft)) dropDraft(left.draft);
   if (ahead === left.draft || !isEdited(findDraft(left.key))) return;
   reminded = left.draft;
-  announce([
+  announce(() => [
     html`<span>${t('editsKept', left.draft.key.dataId || t('newEntry'))}</span>`,
     linkButton(t('continueEditing'), link('edit', left.key)),
   ]);
@@ -234,7 +245,7 @@ function details(work, naming) {
         @input=${(/** @type {Event} */ event) => {
           key[name] = valueOf(event).trim();
           work.named = false;
-          rebase(work.draft, null);
+          detach(work.draft);
           changed(work);
         }}
     /></label>`;
@@ -286,6 +297,13 @@ function verdict(work, error) {
   return html`<div class="verdict" role="status">${content}</div>`;
 }
 
+/** Why the text of a draft is gone. @param {Draft} draft */
+function absence({key, base}) {
+  if (!key.grayName) return t('deletedMeanwhile');
+  const promoted = followEntry(/** @type {Key} */ (entryKey(key))).entry.data?.content === base?.content;
+  return t(promoted ? 'gray.promotedMeanwhile' : 'gray.endedMeanwhile');
+}
+
 /** @param {Work} work @param {Entry | null} theirs */
 function conflict(work, theirs) {
   const {draft} = work;
@@ -302,7 +320,7 @@ function conflict(work, theirs) {
     ${card(
       t('editConflict'),
       [
-        html`<div class="notice warn" role="alert">${theirs ? cause : t('deletedMeanwhile')}</div>`,
+        html`<div class="notice warn" role="alert">${theirs ? cause : absence(draft)}</div>`,
         comparison(theirs, mine, t(theirs ? 'storedText' : 'absentEntry'), t('yourText')),
         theirs && draft.base
           ? html`<details ?open=${[draft.base.content, mine.content].includes(theirs.content)}>
@@ -319,8 +337,8 @@ function conflict(work, theirs) {
 /** @param {Work} work @param {string} back */
 function discard({draft}, back) {
   propose({
-    title: t('discard'),
-    subject: draft.key.dataId,
+    title: () => t('discard'),
+    subject: () => draft.key.dataId || t('newEntry'),
     need: '',
     dangerous: true,
     effect: () => [
@@ -351,7 +369,7 @@ function saveByKey(event, work) {
 async function save(work, toSome = false, evenIfMalformed = false) {
   const {draft} = work;
   const fields = /** @type {NodeListOf<HTMLInputElement>} */ (document.querySelectorAll('.editing .fields input'));
-  if (work.busy || ![...fields].every(field => field.reportValidity())) return;
+  if (work.busy || !maySave(draft) || ![...fields].every(field => field.reportValidity())) return;
   const key = {...draft.key};
   const values = {...draft.values};
   clearTimeout(work.timer);
@@ -380,61 +398,58 @@ async function save(work, toSome = false, evenIfMalformed = false) {
     work.stopped = {failure: syntax.failure, bySyntax: true};
     if (syntax.data) work.code.goTo(syntax.data);
   } else {
-    confirmSave(draft, syntax?.data, toSome);
+    confirmSave(work, syntax?.data, toSome);
     work.dialog = document.querySelector('dialog');
   }
 }
 
-/** @param {Draft} draft @param {Verdict | undefined} syntax @param {boolean} toSome */
-function confirmSave(draft, syntax, toSome) {
+/** @param {Work} work @param {Verdict | undefined} syntax @param {boolean} toSome */
+function confirmSave(work, syntax, toSome) {
+  const {draft} = work;
   const {base} = draft;
   const key = {...draft.key};
   const values = filled(draft);
   const {content, encryptedDataKey} = values;
-  // What is not sent stays as it is stored, and null removes it.
-  const changes = Object.entries(edits(values, base)).map(([name, value]) => [name, value || null]);
-  /** @param {typeof values | Entry} after */
-  const differences = after => [
-    slips(syntax?.warnings),
-    comparison(base, after, t(base ? 'storedText' : 'absentEntry'), t('yourText')),
-    syntax?.valid === false ? notice('warn', t('savingMalformed')) : nothing,
-  ];
-  // The user may have typed on while the answer was on its way.
-  const done = () => matches(filled(draft), values) && leave(draft, overview(key));
-  if (key.grayName && base) {
-    return changeText(
-      /** @type {GrayText} */ (base),
-      {content, encryptedDataKey},
-      {effect: () => differences(values), done},
-    );
-  }
+  const changes = edits(values, base);
+  /** What the dialogs share. @param {typeof values | Entry} after @param {() => unknown} [more] */
+  const editor = (after, more) => ({
+    message: draft.message,
+    /** @param {import('../action.js').Values} typed */
+    effect(typed) {
+      work.message = typed.message;
+      return [
+        slips(syntax?.warnings),
+        comparison(base, after, t(base ? 'storedText' : 'absentEntry'), t('yourText')),
+        syntax?.valid === false ? notice('warn', t('savingMalformed')) : nothing,
+        more?.(),
+      ];
+    },
+    // The user may have typed on while the answer was on its way.
+    done: () => matches(filled(draft), values) && leave(draft, overview(key)),
+  });
+  if (key.grayName && base)
+    return changeText(/** @type {GrayText} */ (base), {content, encryptedDataKey}, editor(values));
   if (key.grayName || toSome) {
     // A release has the type of its entry.
     const type = base || key.grayName ? undefined : values.type;
-    const dropped = changes.some(([name]) => name !== 'content' && (name !== 'type' || base));
+    const dropped = Object.keys(changes).some(name => name !== 'content' && (name !== 'type' || base));
     return startRelease(
       key,
       {content, encryptedDataKey, type},
       {
+        ...editor({...(base ?? values), content}, () => (dropped ? notice('warn', t('gray.onlyText')) : nothing)),
         guard: key.grayName ? undefined : guard(key, base),
-        effect: () => [
-          dropped ? notice('warn', t('gray.onlyText')) : nothing,
-          differences({...(base ?? values), content}),
-        ],
-        done,
       },
     );
   }
   propose({
-    title: t('save'),
+    ...editor(values, () => [audience(key), setsNote()]),
+    ...undoing(() => key.namespaceId),
+    title: () => t('save'),
     subject: fullName(key),
-    fields: [messageField()],
+    fields: [messageField(draft.message)],
     need: configPermission('operate', key),
-    guard: guard(key, base),
-    effect: () => [differences(values), audience(key)],
-    calls: ({message}) =>
-      publish(key, {...Object.fromEntries(changes), content, encryptedDataKey, casMd5: base?.md5 ?? ABSENT, message}),
-    undo: base ? () => undoChange(base, content) : undefined,
-    done,
+    // After a save whose answer got lost, the base is what that has stored.
+    calls: ({message}) => changeEntry(key, draft.base, {...changes, content, encryptedDataKey}, {message}),
   });
 }

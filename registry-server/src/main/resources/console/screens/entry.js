@@ -4,11 +4,11 @@ import {propose} from '../action.js';
 import {html, nothing} from '../lit.js';
 import {watch} from '../live.js';
 import {declared, nameCell, nameHint} from '../parts/applications.js';
+import {changeEntry, setsNote, undoing} from '../parts/change-sets.js';
 import {rollBack} from '../parts/changes.js';
 import {findDraft, isEdited} from '../parts/drafts.js';
 import {isDefinition} from '../parts/dubbo.js';
 import {
-  ABSENT,
   chosenEntry,
   configPermission,
   entryKey,
@@ -16,11 +16,9 @@ import {
   followEntry,
   followListeners,
   fullName,
-  guard,
   messageField,
   place,
   recipients,
-  republish,
   shareOf,
   trailTo,
 } from '../parts/editor.js';
@@ -30,7 +28,7 @@ import {formatOf} from '../parts/formats.js';
 import {canWiden, differenceTo, followRelease, promote, ruleText, stop, widen} from '../parts/gray.js';
 import {linesOf} from '../parts/line-ends.js';
 import {failureNotice, stateCell, stateCounts} from '../parts/listener-states.js';
-import {hasNacosListeners, healing} from '../parts/rollback.js';
+import {hasNacosListeners} from '../parts/rollback.js';
 import {isRevealed, maskedLines, revealButton} from '../parts/secrets.js';
 import {link, listing, redraw} from '../route.js';
 import {t, term} from '../text.js';
@@ -274,8 +272,14 @@ function listeners(key, need, gray) {
 
 /** @param {Entry} entry */
 function remove(entry, heal = false) {
+  /** An undo would not bring these back. @type {string[] | undefined} */
+  let stopped;
   propose({
-    title: t('entries.delete'),
+    ...undoing(
+      () => entry.namespaceId,
+      () => !stopped,
+    ),
+    title: () => t('entries.delete'),
     subject: fullName(entry),
     fields: [
       messageField(),
@@ -289,19 +293,16 @@ function remove(entry, heal = false) {
     ],
     need: configPermission('operate', entry),
     dangerous: true,
-    guard: guard(entry, entry),
     effect() {
-      const names = followListeners(entry).data?.releases?.map(release => release.grayName);
+      stopped = followListeners(entry).data?.releases?.map(release => release.grayName) ?? stopped;
       return [
         html`<p>${t('removeEntryEffect')}</p>`,
-        names ? notice('warn', t('gray.deletionStops', names.join(', '))) : nothing,
+        stopped ? notice('warn', t('gray.deletionStops', stopped.join(', '))) : nothing,
         recipients(entry, true),
+        setsNote(),
       ];
     },
-    calls({message, heal: asked}) {
-      const params = {...entryKey(entry), casMd5: entry.md5, message, heal: asked === 'true' ? 'always' : undefined};
-      return {method: 'DELETE', path: 'admin/cs/config', params};
-    },
-    undo: () => healing(republish(entry, ABSENT)),
+    calls: ({message, heal: asked}) =>
+      changeEntry(entry, entry, {delete: true}, {message, heal: asked === 'true' ? 'always' : undefined}),
   });
 }

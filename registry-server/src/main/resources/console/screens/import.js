@@ -1,22 +1,23 @@
 /** @import {Call, Result} from '../types.js' */
 /** @import {Entry} from '../types/entry.js' */
 /** @import {Member} from '../parts/zip.js' */
-/** @import {Changed, ImportReport, Malformed, Name, Preview} from '../types/entries.js' */
+/** @import {Changed, Malformed, Name, Preview} from '../types/entries.js' */
 import {openDialog, propose} from '../action.js';
 import {send} from '../api.js';
 import {explain} from '../errors.js';
 import {html, nothing, render} from '../lit.js';
-import {once} from '../live.js';
+import {snapshot} from '../live.js';
 import {namespaceName} from '../namespaces.js';
 import {announce} from '../outcome.js';
+import {undoing} from '../parts/change-sets.js';
 import {comparison} from '../parts/changes.js';
 import {configPermission, entryKey} from '../parts/editor.js';
-import {fieldNames, mayChangeAny, nameKey, pageOf, policyEffect, policyField} from '../parts/entries.js';
-import {PAGE_SIZE, someNames, tally, wrapping, written} from '../parts/entries.js';
+import {fieldNames, mayChange, nameKey, pageOf, policyEffect, policyField} from '../parts/entries.js';
+import {PAGE_SIZE, setsOf, someNames, tally, wrapping, writtenCount} from '../parts/entries.js';
 import {zip} from '../parts/zip.js';
 import {chosenNamespace, here, link, redraw, route} from '../route.js';
 import {t} from '../text.js';
-import {button, card, command, figures, heading, icon, linkButton, loaded, notice, pager, table} from '../ui.js';
+import {button, card, command, heading, icon, loaded, notice, pager, table} from '../ui.js';
 import {copyable, filter, filters} from '../ui.js';
 
 /** The server closes the connection of a larger upload, so the browser would not see its refusal. */
@@ -30,9 +31,8 @@ const KINDS = /** @type {const} */ ([
 ]);
 
 /**
- * @typedef {ImportReport & {atMillis: number}} Report With a time before the import.
  * @typedef {{file: File, loose?: Member[], group?: string}} Choice For plain files, `file` is their archive for a group.
- * @typedef {Choice & {namespaceId?: string, preview?: Result<Preview>, report?: Report}} Upload
+ * @typedef {Choice & {namespaceId?: string, preview?: Result<Preview>}} Upload
  *   The chosen archive, and what is known of it in one namespace.
  */
 
@@ -43,7 +43,7 @@ let upload;
 let dump = '';
 
 /** A preview that has been out of sight is stale. */
-const keepOnlyFile = () => (upload = upload && !upload.report ? {file: upload.file, loose: upload.loose} : undefined);
+const keepOnlyFile = () => (upload = upload && {file: upload.file, loose: upload.loose});
 
 addEventListener('hashchange', () => route().screen === 'import' || keepOnlyFile());
 addEventListener('hashchange', () => route().screen === 'import' || (dump = ''));
@@ -68,9 +68,7 @@ export function view() {
     dump ? [notice('plain', t('import.dump')), copyable(dumpCommand())] : nothing,
     current?.loose ? filters(filter('groupName', t('import.group'), DEFAULT_GROUP)) : nothing,
     current &&
-      (current.report
-        ? result(current.report)
-        : loaded(current.preview ?? {}, data => review(current, data), configPermission('discover', {namespaceId}))),
+      loaded(current.preview ?? {}, data => review(current, data), configPermission('discover', {namespaceId})),
   ];
 }
 
@@ -145,7 +143,10 @@ function review(current, preview) {
   const lists = {...preview, unreadable};
   const [kind] =
     KINDS.find(([each]) => each === route().params.show) ?? KINDS.find(([each]) => lists[each].length) ?? KINDS[1];
-  const changes = written(preview, 'OVERWRITE');
+  const changes = setsOf(preview, 'OVERWRITE');
+  const stored = [...preview.changed, ...preview.equal];
+  const keys = [...preview.added, ...stored].map(name => ({...name, namespaceId: current.namespaceId}));
+  const denied = keys.find(key => !mayChange(key));
   return [
     tally(
       KINDS.map(([each, tone]) => ({
@@ -158,8 +159,10 @@ function review(current, preview) {
     ),
     notice(changes ? 'plain' : 'good', [
       html`<span>${t(changes ? 'import.notYet' : 'import.nothing')}</span>`,
-      changes && mayChangeAny(chosenNamespace()) ? button(t('import.start'), () => start(current), 'primary') : nothing,
+      changes && !denied ? button(t('import.start'), () => start(current), 'primary') : nothing,
     ]),
+    changes && denied ? notice('warn', t('import.needs', configPermission('operate', denied))) : nothing,
+    stored.length ? html`<p class="footnote">${t('import.labelsStay')}</p>` : nothing,
     syntaxFindings(preview),
     card(t(`import.${kind}`), kind === 'unreadable' ? files(unreadable) : entries(lists[kind], kind)),
     command(previewCall(current)),
@@ -258,7 +261,7 @@ function showChange(row) {
       html`<form method="dialog">
         <h2>${row.dataId} <span>${row.groupName}</span></h2>
         <p>${t('entries.differsIn')} ${fieldNames(row.differences)}</p>
-        ${loaded(once('admin/cs/config', key), changes, configPermission('discover', key))}
+        ${loaded(snapshot('admin/cs/config', key), changes, configPermission('discover', key))}
         ${omitted ? notice('plain', t('import.noDiff')) : nothing}
         <div class="tools"><button>${t('close')}</button></div>
       </form>`,
@@ -274,10 +277,10 @@ function start(shown) {
   // The preview on the screen may be hours old, and must not hide an entry that would be replaced.
   const current = (upload = previewed(shown, namespaceId));
   const preview = () => current.preview?.data;
-  const atMillis = Date.now();
   propose({
-    title: t('import.title'),
-    subject: t('import.into', title(shown), namespaceName(namespaceId)),
+    ...undoing(() => namespaceId),
+    title: () => t('import.title'),
+    subject: () => t('import.into', title(shown), namespaceName(namespaceId)),
     need: configPermission('operate', {namespaceId}),
     fields: [
       policyField(() => Boolean(preview()?.changed.length)),
@@ -294,18 +297,19 @@ function start(shown) {
         data => effect(data, namespaceId, policy),
         configPermission('discover', {namespaceId}),
       ),
-    ready: ({policy, anyway}) => written(preview(), policy) > 0 && anyway !== 'false',
+    ready: ({policy, anyway}) => setsOf(preview(), policy) > 0 && anyway !== 'false',
     calls: ({policy = 'SKIP'}) => ({
       method: 'POST',
       path: 'admin/cs/config/import',
-      params: {namespaceId, policy, skipInvalid: preview()?.invalid.length ? true : undefined},
+      params: {namespaceId, policy, token: preview()?.token, skipInvalid: preview()?.invalid.length ? true : undefined},
       file,
     }),
-    done({data}) {
-      // A new login in between has replaced `upload`.
-      if (upload?.file === file) upload = {...current, report: {...data, atMillis}};
-      redraw();
+    report: (_, __, results) => t('import.done', namespaceName(namespaceId), writtenCount(results)),
+    done() {
+      // The user may have chosen another file meanwhile.
+      if (upload?.file === file) upload = undefined;
     },
+    next: () => link('configuration', {namespaceId}),
   });
 }
 
@@ -314,26 +318,11 @@ function effect(preview, namespaceId, policy) {
   const unused = preview.invalid.length + preview.unrecognized.length;
   const malformed = malformedWritten(preview, policy);
   return [
-    policyEffect(preview, namespaceId, policy),
+    policyEffect([preview], namespaceId, policy),
+    policy === 'OVERWRITE' ? html`<p>${t('import.labelsStay')}</p>` : nothing,
     malformed.length
       ? [notice('bad', t('import.malformedCount', malformed.length)), someNames(malformed, malformed.length)]
       : nothing,
     unused ? notice('warn', t('import.leavesOut', unused)) : nothing,
   ];
 }
-
-/** @param {Report} report */
-const result = ({succCount, skipCount, unrecognizedCount = 0, atMillis}) => [
-  figures([
-    [t('import.written'), succCount],
-    [t('import.kept'), skipCount],
-    [t('import.unreadable'), unrecognizedCount],
-  ]),
-  notice('good', [
-    html`<span>${t('import.done')}</span>`,
-    html`<div class="tools">
-      ${linkButton(t('configurationTab.rewind'), link('rewind', {atMillis}))}
-      ${linkButton(t('import.showEntries'), link('configuration'), 'primary')}
-    </div>`,
-  ]),
-];

@@ -2,8 +2,9 @@
 /** @import {Rewind, RewindStep} from '../types/entry.js' */
 /** @import {Text} from '../parts/changes.js' */
 import {openDialog, propose} from '../action.js';
+import {serverNow} from '../clock.js';
 import {html, nothing, render} from '../lit.js';
-import {once, refresh} from '../live.js';
+import {refresh, snapshot} from '../live.js';
 import {namespaceName} from '../namespaces.js';
 import {comparison, heldText} from '../parts/changes.js';
 import {configurationTabs} from '../parts/configuration-tabs.js';
@@ -15,6 +16,8 @@ import {badge, button, card, heading, icon, loaded, notice, pager, table, valueO
 
 const PATH = 'admin/cs/history/rewind';
 const MINUTE = 60_000;
+/** How far the known time of the server may lag. */
+const TRAVEL_MILLIS = 2_000;
 const PRESETS = /** @type {const} */ ([
   ['quarterHourAgo', 15 * MINUTE],
   ['hourAgo', 60 * MINUTE],
@@ -25,13 +28,15 @@ const TONES = /** @type {const} */ ({restore: 'good', change: 'warn', delete: 'b
 export function view() {
   const namespaceId = chosenNamespace();
   const {atMillis, pageNo} = route().params;
+  const future = Number(atMillis) > serverNow() + TRAVEL_MILLIS;
   return [
     heading(t('configuration'), t('rewindLead')),
     configurationTabs(),
     timeField(Number(atMillis)),
-    atMillis
+    future ? notice('warn', t('futureTime', time(serverNow()))) : nothing,
+    atMillis && !future
       ? loaded(
-          once(PATH, {namespaceId, atMillis, pageSize: 50}, {pageNo}),
+          snapshot(PATH, {namespaceId, atMillis, pageSize: 50}, {pageNo}),
           preview,
           configPermission('discover', {namespaceId}),
         )
@@ -56,7 +61,7 @@ function timeField(atMillis) {
         .value=${localTime(atMillis)}
         @change=${(/** @type {Event} */ event) => choose(new Date(valueOf(event)).getTime())}
     /></label>
-    ${PRESETS.map(([label, millis]) => button(t(label), () => choose(Date.now() - millis)))}
+    ${PRESETS.map(([label, millis]) => button(t(label), () => choose(serverNow() - millis)))}
   </div>`;
 }
 
@@ -153,7 +158,7 @@ function showStep(namespaceId, {groupName, dataId, nid}, atMillis) {
 function rewind(plan) {
   const {namespaceId, atMillis, token, complete} = plan;
   propose({
-    title: t(complete ? 'rewindNamespace' : 'rewindAnyway'),
+    title: () => t(complete ? 'rewindNamespace' : 'rewindAnyway'),
     subject: namespaceName(namespaceId),
     need: configPermission('operate', {namespaceId}),
     dangerous: true,

@@ -5,12 +5,13 @@
 import {propose} from '../action.js';
 import {html, nothing} from '../lit.js';
 import {once} from '../live.js';
+import {changeSetCard} from '../parts/change-set-card.js';
 import {author, comparison, heldText, reason, rollBack} from '../parts/changes.js';
 import {chosenEntry, configPermission, entryTabs, followEntry, fullName, place, trailTo} from '../parts/editor.js';
 import {mayChange} from '../parts/entries.js';
 import {followRelease, recordedRule, ruleText} from '../parts/gray.js';
+import {administers} from '../rights.js';
 import {here, redraw, route} from '../route.js';
-import {session} from '../session.js';
 import {t, time} from '../text.js';
 import {ago, badge, button, card, heading, loaded, notice, pager, table} from '../ui.js';
 
@@ -36,9 +37,7 @@ export function view() {
     heading(
       key.dataId || t('versions'),
       place(key),
-      key.dataId && (!session.user || session.user.globalAdmin)
-        ? button(t('purge'), () => purge(key, Boolean(entry.data)))
-        : nothing,
+      key.dataId && administers() ? button(t('purge'), () => purge(key, Boolean(entry.data))) : nothing,
       trailTo(),
     ),
     entryTabs(key),
@@ -54,7 +53,7 @@ export function view() {
 /** @param {Key} key @param {boolean} exists */
 function purge(key, exists) {
   propose({
-    title: t('purge'),
+    title: () => t('purge'),
     subject: fullName(key),
     need: t('administrator'),
     dangerous: true,
@@ -108,11 +107,12 @@ function predecessor(versions, version) {
   return versions.slice(versions.indexOf(version) + 1).find(each => each.grayName === grayName);
 }
 
+/** Whether a change is part of a change set of several entries. @param {Change} [change] */
+const isShared = change => (change?.changeSetEntries ?? 0) > 1;
+
 /** @param {Change} [change] */
-const changeSet = change =>
-  change?.changeSetId
-    ? html`<small>${t('inChangeSet', change.changeSetId, change.changeSetEntries ?? 0)}</small>`
-    : nothing;
+const setMark = change =>
+  isShared(change) ? html`<small>${t('changeSet.of', change?.changeSetEntries ?? 0)}</small>` : nothing;
 
 /** @param {Version} version */
 const nameOf = ({change}) => (change ? time(change.modifyTime) : t('version.earlier'));
@@ -185,7 +185,7 @@ function listed(key, versions, present) {
             cell: ({kind, current, change, grayName, rule}) =>
               html`${grayName ? [badge('info', t('gray.named', grayName)), ' ', t(`gray.version.${kind}`)] : t(`version.${kind}`)}
               ${current && (grayName || present) ? badge('good', t('currentVersion')) : nothing}
-              ${rule && html`<small>${ruleText(rule)}</small>`}${changeSet(change)}${reason(change)}`,
+              ${rule && html`<small>${ruleText(rule)}</small>`}${setMark(change)}${reason(change)}`,
           },
           {title: t('by'), cell: ({change}) => change && author(change)},
           {title: t('side.from'), cell: row => radio(row, 'from', from)},
@@ -207,6 +207,7 @@ function listed(key, versions, present) {
         loaded(before, old => loaded(after, fresh => compared(old, fresh), need), need),
       )}
     </div>`,
+    to.change && isShared(to.change) ? changeSetCard(to.change, key.namespaceId) : nothing,
   ];
 }
 

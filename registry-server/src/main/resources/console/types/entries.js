@@ -11,15 +11,21 @@
  * @typedef {Name & {differences: string[], imported: Partial<Entry>}} Changed
  * @typedef {Name & {line: number, column: number, message: string, fault: string}} Malformed
  * @typedef {{added: Name[], changed: Changed[], equal: Name[], invalid: {file: string, reason: string, fault: string}[],
- *   unrecognized: string[], syntax?: {malformed: Malformed[], unchecked: number}, warnings?: Malformed[]}} Preview
- * @typedef {{succCount: number, skipCount: number, unrecognizedCount?: number}} ImportReport
+ *   unrecognized: string[], token: string, changeSets: {skip: number, overwrite: number},
+ *   syntax?: {malformed: Malformed[], unchecked: number}, warnings?: Malformed[]}} Preview
  * @typedef {'different' | 'onlyHere' | 'onlyThere' | 'equal'} State
- * @typedef {Record<State, number> & {entries: Page<Name & {state: State, differences: string[]}>}} Comparison
+ * @typedef {Name & {id?: string, state: State, differences: string[]}} Compared
+ * @typedef {Record<State, number> & {entries: Page<Compared>}} Comparison
+ * @typedef {{rows: (Name & {keys?: {key: string, here?: string, there?: string}[], omitted: number})[],
+ *   cursor?: string}} KeyComparison
  * @typedef {{
  *   'admin/core/namespace/visible': Namespace[],
  *   'admin/cs/config/list': Page<Row>,
  *   'admin/cs/config/batches': Batch[],
  *   'admin/cs/config/compare': Comparison,
+ *   'admin/cs/config/compare/keys': KeyComparison,
+ *   'admin/cs/config/changes/limits': {entries: number},
+ *   'admin/cs/history/undo': {entries: (Name & {action: string})[]},
  * }} Responses
  */
 

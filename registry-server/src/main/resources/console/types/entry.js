@@ -33,6 +33,7 @@
  *   'admin/cs/config/gray/list': Page<Omit<GrayText, 'content'>>,
  *   'admin/cs/history': Change & {content: string, encryptedDataKey: string},
  *   'admin/cs/history/list': Page<Change>,
+ *   'admin/cs/history/changeSet': Page<Change>,
  *   'admin/cs/history/deleted': Page<Change>,
  *   'admin/cs/history/rewind': Rewind,
  * }} Responses

@@ -68,7 +68,7 @@ export default {
   discardEdits: 'These edits are not saved, and will be lost.',
   editsKept: 'Your edits of {0} are not saved. This tab keeps them.',
   editsOfUser: 'This tab keeps unsaved edits by {0}. Log in as {0} to continue with them.',
-  readOnlyEntry: 'You can read this entry, but not save it. That needs {0}.',
+  readOnlyEntry: 'You cannot save this entry. That needs {0}.',
   continueEditing: 'Continue editing',
   encryptedEntry:
     'This server cannot decrypt the text, so it is read-only here. Publish a new one with a client that encrypts.',
@@ -120,7 +120,6 @@ export default {
   'version.created': 'Created',
   'version.changed': 'Changed',
   'version.deleted': 'Deleted',
-  inChangeSet: 'Change set {0}; entries: {1}',
   'version.earlier': 'Earlier text',
   notRecorded: 'Not recorded',
   currentVersion: 'Current',
@@ -134,6 +133,18 @@ export default {
   deletedLead: 'Deleted entries can be restored while their versions are kept.',
   deletedAt: 'Deleted',
   noDeleted: 'No deleted entry is kept in this namespace.',
+  'changeSet.of': 'Change set of {0} entries',
+  'changeSet.hidden': 'Entries that you may not read, or whose versions are no longer kept: {0}.',
+  'changeSet.undo': 'Undo the change set',
+  'changeSet.need': 'the permission to change all entries of this change set',
+  'changeSet.updated': 'Rolls back:',
+  'changeSet.created': 'Restores, without their gray releases:',
+  'changeSet.deleted': 'Deletes:',
+  'changeSet.undoneAlready': 'The entries are as they were before this change set.',
+  'changeSet.steps':
+    'This takes {0} steps, because one change set cannot hold it. If a step fails, the earlier ones stay.',
+  'changeSet.noUndo':
+    'There is no Undo until the upgrade of the cluster is finalized. Versions and Point in time can take this back.',
 
   // Gray releases
   'gray.release': 'Gray release',
@@ -179,6 +190,9 @@ export default {
   'gray.rewindKeeps': 'Gray releases that stay in force: {0}. Their clients keep their text.',
   'gray.rewindStops': 'Gray releases that stop, because their entry is deleted: {0}.',
   'gray.inForce': 'Gray releases in force: {0}',
+  'gray.promotedMeanwhile':
+    'This release was promoted while you edited it. If you continue, saving starts a new release.',
+  'gray.endedMeanwhile': 'This release has ended while you edited it. If you continue, saving starts a new release.',
   'gray.version.created': 'Began',
   'gray.version.changed': 'Changed',
   'gray.version.deleted': 'Ended',
@@ -208,6 +222,7 @@ export default {
   hourAgo: '1 hour ago',
   dayAgo: '1 day ago',
   chooseTime: 'Choose a time to see what would change. Nothing is written until you confirm.',
+  futureTime: 'This time lies in the future. By the clock of the server, it is {0}.',
   rewindSummary: '{0} to roll back, {1} to restore, {2} to delete',
   rewindStep: 'Effect',
   'step.change': 'Roll back',

@@ -70,6 +70,13 @@ export default {
   'error.token-name': 'The name of a token has at most 64 letters, digits, blanks, dots, hyphens and underscores.',
   'error.token-exists': '{user} has a token named "{name}" already.',
 
+  // Changes of entries
+  'error.dots-as-name': 'A data ID or a group cannot be "." or "..".',
+  'error.rollback-overtaken':
+    'The earlier text was saved by the first of two writes. Then somebody else changed the entry, so the second was left out. See Versions.',
+  'error.rollback-unfinished':
+    'The earlier text was saved by the first of two writes, but the second has failed. Repeat the rollback. {detail}',
+
   // The cluster
   'error.not-written':
     'Nothing was saved: the cluster has no leader, because a majority of its members does not answer. Start them, and try again.',

@@ -81,6 +81,7 @@ export default {
   'call.POST.rollback': 'Roll back entry',
   'call.POST.rewind': 'Return to a point in time',
   'call.POST.changes': 'Apply change set',
+  'call.POST.undo': 'Undo change set',
   'call.POST.import': 'Import entry',
   'call.POST.clone': 'Clone entry',
   'call.POST.syntax': 'Check syntax',

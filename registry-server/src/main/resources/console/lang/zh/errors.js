@@ -65,6 +65,12 @@ export default {
   'error.token-name': '令牌名称最多 64 个字符，只能包含文字、数字、空格、点、连字符和下划线。',
   'error.token-exists': '用户 {user} 已有名为“{name}”的令牌。',
 
+  // Changes of entries
+  'error.dots-as-name': 'Data ID 和分组不能是“.”或“..”。',
+  'error.rollback-overtaken':
+    '两次写入中的第一次已保存了旧内容，但随后有人修改了此配置项，因此没有进行第二次写入。请查看历史版本。',
+  'error.rollback-unfinished': '两次写入中的第一次已保存了旧内容，但第二次写入失败。请重新回滚。{detail}',
+
   // The cluster
   'error.not-written': '未保存：多数节点没有响应，集群当前没有 Leader。请恢复这些节点后重试。',
   'error.maybe-written': '集群未能及时确认该变更，但它仍可能生效。请先确认结果，再决定是否重试。',

@@ -80,6 +80,7 @@ export default {
   'call.POST.rollback': '回滚配置',
   'call.POST.rewind': '恢复到时间点',
   'call.POST.changes': '应用变更集',
+  'call.POST.undo': '撤销变更集',
   'call.POST.import': '导入配置',
   'call.POST.clone': '克隆配置',
   'call.POST.syntax': '检查语法',

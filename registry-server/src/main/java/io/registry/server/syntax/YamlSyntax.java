@@ -32,6 +32,12 @@ final class YamlSyntax extends SafeConstructor {
     /** Longer ones are numbers only by a tag, and take quadratic time to convert. */
     private static final int NUMBER_CHARS_MAX = 1_024;
 
+    private static final List<String> NO_COLON =
+            List.of("could not find expected ':'", "mapping values are not allowed here");
+
+    /** A line that is neither blank nor a comment. */
+    private static final Pattern CONTENT = Pattern.compile("(?m)^[ -]*+([^#\\s].*+)");
+
     private final Deadline deadline;
 
     private YamlSyntax(LoaderOptions options, Deadline deadline) {
@@ -78,6 +84,10 @@ final class YamlSyntax extends SafeConstructor {
             }
             return null;
         } catch (MarkedYAMLException e) {
+            SyntaxError unseparated = unseparated(text, e);
+            if (unseparated != null) {
+                return unseparated;
+            }
             Mark start = e.getContextMark();
             String context = e.getContext() == null || start == null
                     ? ""
@@ -98,6 +108,22 @@ final class YamlSyntax extends SafeConstructor {
         } catch (IllegalArgumentException e) {
             return error(reader.getMark(), "malformed escape or number", Fault.BAD_SYNTAX.with());
         }
+    }
+
+    /** The library notices a key without its colon only at the next key, whose line is correct. */
+    private static @Nullable SyntaxError unseparated(String text, MarkedYAMLException e) {
+        if (e.getProblemMark() == null || !NO_COLON.contains(e.getProblem())) {
+            return null;
+        }
+        int noticed = text.offsetByCodePoints(0, e.getProblemMark().getIndex());
+        Slips slips = new Slips(text);
+        CONTENT.matcher(text)
+                .results()
+                .takeWhile(line -> line.end() <= noticed)
+                .reduce((earlier, later) -> later)
+                .filter(line -> !(line.group() + " ").contains(": "))
+                .ifPresent(line -> slips.checkSeparator(line.start(1), line.end()));
+        return slips.warnings().stream().findFirst().orElse(null);
     }
 
     /** The library reads ahead, and reports a position in its buffer. */

@@ -73,7 +73,7 @@ class EntriesIT extends BrowserSuite {
         assertThat(entries.count("dev")).isEqualTo(2);
         page.locator("dialog select").selectOption("OVERWRITE");
         tab.sees("Replaces 2 entries").checkAccessibility("import-dialog");
-        tab.confirm().sees("The import is complete").click("Show the entries").seesRow("orders.yaml", "order settings");
+        tab.confirm().sees("Imported into Development").seesRow("orders.yaml", "order settings");
 
         tab.click("Show them").sees("demo.Greeter:::provider:demo-p");
         page.getByLabel("Select this page").check();
@@ -150,7 +150,7 @@ class EntriesIT extends BrowserSuite {
         page.getByLabel("Into the group").fill("SHOP");
         counts(tab, 1, 1, 0, 1);
         tab.click("Skipped").seesRow("README.md", "a README or the like");
-        tab.click("Import…").sees("Creates 1 entry").confirm().sees("The import is complete");
+        tab.click("Import…").sees("Creates 1 entry").confirm().sees("Imported into loose");
 
         assertThat(entries.field("loose", "SHOP/cart.yaml", "content")).isEqualTo("name: 订单\r\n");
         assertThat(entries.field("loose", "SHOP/cart.yaml", "type")).isEqualTo("yaml");
@@ -172,7 +172,7 @@ class EntriesIT extends BrowserSuite {
         page.getByLabel("Import despite the syntax errors").check();
 
         tab.confirm()
-                .sees("The import is complete")
+                .sees("Imported into broken")
                 .go("configuration")
                 .click("broken 2")
                 .seesRow("bad.yaml", "yaml");
@@ -263,7 +263,7 @@ class EntriesIT extends BrowserSuite {
                     .seesRow("illegal", "<img src=x>")
                     .click("Import…")
                     .confirm();
-            own.click("Show the entries").sees("61 entries");
+            own.sees("61 entries");
             Page list = own.page();
             list.getByPlaceholder("Name or description").fill("ONERROR");
             own.sees("1 entry").seesRow("kept", MARKUP).checkAccessibility("entries");

@@ -41,6 +41,10 @@ class SyntaxTest {
             YAML       | a: 1⏎---⏎b: 1⏎b: 2           | 4:1 found duplicate key b
             YAML       | a:⏎\tb: 1                     | 2:1 found character '\\t(TAB)'
             YAML       | a: 1⏎b: \1x                   | 2:4 the character U+0001
+            YAML       | a: 1⏎b：2⏎⏎c: 3               | 2:2 U+FF1A
+            YAML       | a:⏎  b：2⏎  c: 3              | 2:4 U+FF1A
+            YAML       | a: 1⏎b:2                      | 2:2 this is read as one text
+            YAML       | a: 1⏎b: c: 2                  | 2:5 mapping values
             YAML       | a: !!int x                    | 1:4 not a valid !!int
             YAML       | rules:⏎- !SHARDING⏎  tables: {t: 1}⏎- !SINGLE [a]⏎- !Ref b | valid
             YAML       | a: !!java.io.File b⏎c: !<tag:example.com,2024:d> {e: 1} | valid

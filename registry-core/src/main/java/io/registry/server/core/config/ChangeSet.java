@@ -44,20 +44,22 @@ public record ChangeSet(List<Item> items, String message) {
      * What is asked for one entry. Without a draft or a version, that is its deletion.
      *
      * @param expectedMd5 that of the present text, or empty for an absent entry; null for whatever the check finds
+     * @param expectedMillis the time of the entry's last change, which also covers its type and labels; null for any
      */
     public record Item(
             ConfigKey key,
             @Nullable String expectedMd5,
+            @Nullable Long expectedMillis,
             @Nullable Draft draft,
             @Nullable ConfigVersion version) {
 
         /** Like a publication. The draft's message is ignored. */
         public static Item put(ConfigKey key, @Nullable String expectedMd5, Draft draft) {
-            return new Item(key, expectedMd5, draft, null);
+            return new Item(key, expectedMd5, null, draft, null);
         }
 
         public static Item delete(ConfigKey key, @Nullable String expectedMd5) {
-            return new Item(key, expectedMd5, null, null);
+            return new Item(key, expectedMd5, null, null, null);
         }
 
         /** Stores the entry of a version of the plain text again, unchecked like a rollback. */
@@ -65,7 +67,11 @@ public record ChangeSet(List<Item> items, String message) {
             if (version.gray() != null) {
                 throw new IllegalArgumentException("version " + version.id() + " is one of a gray release");
             }
-            return new Item(version.key(), expectedMd5, null, version);
+            return new Item(version.key(), expectedMd5, null, null, version);
+        }
+
+        public Item expecting(@Nullable Long millis) {
+            return new Item(key, expectedMd5, millis, draft, version);
         }
     }
 

@@ -121,6 +121,11 @@ public final class ChangeSets {
                 ? configuration.history().step(state, key, before, item.version())
                 : ConfigStep.of(key, before, configuration.checked(key, item.draft(), before, ""), ids.getAsLong(), 0);
         checkExpected(item.expectedMd5(), before);
+        Long millis = item.expectedMillis();
+        if (millis != null && (before == null || before.changedMillis() != millis)) {
+            throw Fault.CONFLICT.error(
+                    ErrorCode.ILLEGAL_STATE, "changed since (expected: the modifyTime " + millis + ")");
+        }
         return step;
     }
 

@@ -5,6 +5,7 @@ import io.registry.api.error.RegistryException;
 import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.config.ConfigKey;
+import java.util.Set;
 
 /** Validates configuration keys. Error messages start with the text that Nacos clients know. */
 public final class ConfigNames {
@@ -12,6 +13,7 @@ public final class ConfigNames {
     private static final int DATA_ID_MAX = 256;
     private static final int GROUP_MAX = 128;
     private static final int NAMESPACE_MAX = 64;
+    private static final Set<String> DOTS = Set.of(".", "..");
 
     /** How many characters of an invalid value an error message quotes. */
     private static final int SHOWN_MAX = 64;
@@ -30,6 +32,11 @@ public final class ConfigNames {
                     dataId.isEmpty() ? "dataId" : "group");
         }
         return key;
+    }
+
+    /** Returns whether a name cannot be that of a file. Earlier releases have stored such entries. */
+    public static boolean isDots(ConfigKey key) {
+        return DOTS.contains(key.group()) || DOTS.contains(key.dataId());
     }
 
     /** Returns its argument, or throws {@link RegistryException} if that is invalid. */

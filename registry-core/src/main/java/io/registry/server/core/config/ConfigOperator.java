@@ -438,6 +438,10 @@ public final class ConfigOperator {
 
     ConfigEdit checked(ConfigKey key, Draft draft, @Nullable ConfigEntry before, String defaultApplication) {
         ConfigNames.key(key.namespace(), key.group(), key.dataId());
+        if (before == null && ConfigNames.isDots(key)) {
+            throw Fault.DOTS_AS_NAME.invalid(
+                    "group/dataId: " + key.group() + "/" + key.dataId() + " (expected: names other than . and ..)");
+        }
         ConfigEdit edit = drafts.edit(encryption.encrypt(key, draft, before), defaultApplication);
         if (edit.encryptedDataKey().isEmpty()) {
             textCheck.check(key, edit.typeAfter(before), edit.text());

@@ -44,6 +44,11 @@ public enum Fault {
     TOKEN_NAME,
     TOKEN_EXISTS("user", "name"),
 
+    // Changes of entries
+    DOTS_AS_NAME,
+    ROLLBACK_OVERTAKEN,
+    ROLLBACK_UNFINISHED,
+
     // The cluster
     NOT_WRITTEN,
     MAYBE_WRITTEN,

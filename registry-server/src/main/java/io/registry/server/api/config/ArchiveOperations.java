@@ -44,19 +44,20 @@ final class ArchiveOperations {
     }
 
     ConfigImport.Report importArchive(HttpCall call) {
-        return new ConfigImport(calls, call).run(policy);
+        return new ConfigImport(calls, policy, call).run();
     }
 
     Operation previewOperation(Routes routes) {
         return uploading(
                         "Shows what importing a zip archive would change. Writes nothing.",
                         routes.limited(
-                                call -> RecordJson.success(new ConfigImport(calls, call).preview(syntax, policy))))
+                                call -> RecordJson.success(new ConfigImport(calls, policy, call).preview(syntax))))
                 .returns(ImportPreview.class);
     }
 
     Operation importing(String summary, Handler handler) {
-        return uploading(summary, handler).params(ConfigImport.POLICY, ConfigImport.SKIP_INVALID, ConfigImport.STRICT);
+        return uploading(summary, handler)
+                .params(ConfigImport.POLICY, ConfigImport.SKIP_INVALID, ConfigImport.STRICT, ConfigImport.TOKEN);
     }
 
     private Operation uploading(String summary, Handler handler) {

@@ -48,13 +48,16 @@ record ChangeSetCalls(ConfigCalls calls, AccessPolicy policy) {
         });
     }
 
-    /** One record for the set, and one for each changed entry, which searches and permissions go by. */
+    /** One record for each changed entry, which searches and permissions go by, and one for a set of several. */
     private static List<String> details(ChangeSet.Result result) {
         String mark = result.id() == null ? "" : " changeSet=" + result.id();
         List<String> entries = result.outcomes().stream()
                 .filter(ChangeSet.Outcome::changes)
                 .map(each -> each.key() + " " + each.action().name().toLowerCase(Locale.ROOT) + mark)
                 .toList();
+        if (entries.size() == 1) {
+            return entries;
+        }
         String set = "namespaceId=" + result.outcomes().get(0).key().namespace() + mark + " entries=" + entries.size();
         return Stream.concat(Stream.of(set), entries.stream()).toList();
     }

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.annotation.JsonDeserialize;
 
 /**
  * {@code /v3/admin/cs/config/changes}: several entries of a namespace change as one.
@@ -42,12 +43,17 @@ final class ChangeSetRoutes {
 
     record Changes(List<EntryChange> entries) {}
 
-    /** What is null stays as it is stored. */
+    /** What is null stays as it is stored. {@code nid} names a version to store again. */
     record EntryChange(
             String groupName,
             String dataId,
             @Nullable String expectedMd5,
+            @Nullable Long expectedModifyTime,
             @Nullable Boolean delete,
+
+            @JsonDeserialize(using = ConfigBatches.IdReader.class) @Nullable
+            Long nid,
+
             @Nullable String content,
             @Nullable String type,
             @Nullable String appName,
@@ -92,11 +98,11 @@ final class ChangeSetRoutes {
     }
 
     private Response apply(HttpCall call) {
-        ChangeSet set = read(call, true);
+        ChangeSet set = read(call, Rule.OPERATE, true);
         Heal heal = call.params().get(Rollbacks.HEAL);
         ChangeSets.Checked checked = changeSets.check(call, set, Rule.OPERATE);
         if (heal != null) {
-            return rollbacks.apply(call, heal, set, checked);
+            return rollbacks.apply(call, heal, set, checked, true);
         }
         return ChangeSetReport.response(
                 call.await(changeSets.apply(checked, changeSets.calls().auditor(call))));
@@ -111,7 +117,7 @@ final class ChangeSetRoutes {
 
     private Response check(HttpCall call) {
         Rule rule = call.params().get(AS_READER) ? Rule.INSPECT : Rule.OPERATE;
-        ChangeSets.Checked checked = changeSets.check(call, read(call, false), rule);
+        ChangeSets.Checked checked = changeSets.check(call, read(call, rule, false), rule);
         CheckRoutes.checkRoom(call, configuration);
         changeSets.sets().checkRoom(checked);
         return RecordJson.success(ChangeSetReport.of(null, checked.outcomes()));
@@ -126,7 +132,7 @@ final class ChangeSetRoutes {
                 .returns(ChangeSetLimits.class);
     }
 
-    private static ChangeSet read(HttpCall call, boolean conditional) {
+    private ChangeSet read(HttpCall call, Rule rule, boolean conditional) {
         call.params().refuse("none, since a set changes base texts, each with its own condition", FOREIGN);
         String namespace = ConfigNames.namespace(call.params().get(ConfigParams.NAMESPACE));
         List<ChangeSet.Item> items = new ArrayList<>();
@@ -135,15 +141,18 @@ final class ChangeSetRoutes {
             if (conditional && entry.expectedMd5() == null) {
                 throw Params.refusal(field + "expectedMd5", "absent", "the MD5 of the stored text, or empty for none");
             }
-            items.add(item(new ConfigKey(namespace, entry.groupName(), entry.dataId()), entry, field));
+            ConfigKey key = new ConfigKey(namespace, entry.groupName(), entry.dataId());
+            items.add(item(call, rule, key, entry, field).expecting(entry.expectedModifyTime()));
         }
         return new ChangeSet(items, call.params().get(ConfigCalls.MESSAGE));
     }
 
-    private static ChangeSet.Item item(ConfigKey key, EntryChange entry, String field) {
+    private ChangeSet.Item item(HttpCall call, Rule rule, ConfigKey key, EntryChange entry, String field) {
         String tags = entry.configTags();
         String dataKey = entry.encryptedDataKey();
-        if (!Boolean.TRUE.equals(entry.delete())) {
+        Long nid = entry.nid();
+        boolean delete = Boolean.TRUE.equals(entry.delete());
+        if (!delete && nid == null) {
             var draft = new ConfigOperator.Draft(
                     entry.content(),
                     entry.type(),
@@ -153,10 +162,20 @@ final class ChangeSetRoutes {
                     tags == null ? null : ConfigOperator.tags(tags));
             return ChangeSet.Item.put(key, entry.expectedMd5(), draft);
         }
-        if (Stream.of(entry.content(), entry.type(), entry.appName(), entry.desc(), tags, dataKey)
+        if (Stream.of(entry.content(), entry.type(), entry.appName(), entry.desc(), tags, dataKey, delete ? nid : null)
                 .anyMatch(Objects::nonNull)) {
-            throw Params.refusal(field + "delete", "true", "only the names and expectedMd5 beside it");
+            throw Params.refusal(
+                    field + (delete ? "delete" : "nid"),
+                    delete ? "true" : String.valueOf(nid),
+                    "only the names and expectedMd5 beside it");
         }
-        return ChangeSet.Item.delete(key, entry.expectedMd5());
+        if (nid == null) {
+            return ChangeSet.Item.delete(key, entry.expectedMd5());
+        }
+        // A refusal of the id tells of the entry's history.
+        ConfigBatches.authorize(changeSets.policy(), call, rule, List.of(key));
+        call.await(configuration.catchUp());
+        return ChangeSet.Item.restore(
+                entry.expectedMd5(), configuration.history().restorable(key, nid));
     }
 }

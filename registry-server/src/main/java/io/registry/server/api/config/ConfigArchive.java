@@ -49,8 +49,6 @@ record ConfigArchive(
     /** Leaves room for directories and for the files that macOS adds. */
     private static final int FILES_MAX = 4 * ENTRIES_MAX;
 
-    private static final Set<String> DOTS = Set.of(".", "..");
-
     /** The zip comment of a file that is an entry although its name suggests otherwise. The older format lists none. */
     private static final String IS_ENTRY = "configuration entry";
 
@@ -74,7 +72,7 @@ record ConfigArchive(
             int bytes = metadata.isEmpty() ? 0 : put(zip, new ZipEntry(format.file), metadata);
             for (Map.Entry<ConfigKey, ConfigEntry> each : entries) {
                 ConfigKey key = each.getKey();
-                if (DOTS.contains(key.group()) || DOTS.contains(key.dataId())) {
+                if (ConfigNames.isDots(key)) {
                     throw invalid(key.toString(), "would unpack outside its directory", "a name other than . and ..");
                 }
                 ZipEntry file = new ZipEntry(key.group() + "/" + key.dataId());

@@ -32,7 +32,7 @@ import tools.jackson.databind.annotation.JsonDeserialize;
 
 /**
  * Clones and removes entries by their ids. Ids cross namespaces, so the routes admit any client, and each entry is
- * authorized here. Every check comes before the first write, but each entry is a write of its own.
+ * authorized here. Every check comes before the first write, but only a clone with a token is a change set.
  *
  * <p><b>Threading</b>: blocks a Tomcat thread until the Raft log commits.
  */
@@ -94,7 +94,7 @@ final class ConfigBatches {
 
     /** Reads the body as a list of {@code type}. */
     <T> ConfigImport.Report copy(HttpCall call, Class<T[]> type, Function<T, Copy> asCopy) {
-        return new ConfigImport(calls, call).copy(drafts(call, type, asCopy));
+        return new ConfigImport(calls, policy, call).copy(drafts(call, type, asCopy));
     }
 
     /** Refuses what the clone would refuse. It also tells of the entries in the way, so they must be readable. */

@@ -1,5 +1,6 @@
 package io.registry.server.api.config;
 
+import com.google.common.collect.Sets;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.api.model.ServiceKey;
@@ -7,6 +8,7 @@ import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.Resource;
 import io.registry.server.auth.Rule;
 import io.registry.server.codec.UntrustedText;
+import io.registry.server.core.config.ChangeSet;
 import io.registry.server.core.config.ConfigNames;
 import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.core.event.Failures;
@@ -27,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -34,7 +37,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Imports a {@link ConfigArchive}. All of it is validated before the first write, but each entry is a write of its own.
+ * Imports a {@link ConfigArchive}. All of it is validated before the first write, but without a
+ * {@link #TOKEN} each entry is a write of its own.
  *
  * <p><b>Threading</b>: belongs to one call, and blocks its thread.
  */
@@ -54,6 +58,11 @@ final class ConfigImport {
                     "strict",
                     "Answers 409 if the policy ABORT refuses. Without skipInvalid, also answers 400 if a file is no entry.")
             .orElse(false);
+
+    static final Param<String> TOKEN = Param.text(
+            "token",
+            "That of a preview. Writes only the entries that change, in as few change sets as possible."
+                    + " If the preview is out of date, the status is 409.");
 
     /** All entries of the namespace that an import names. */
     static final Subject TARGET = call -> Resource.of(new ConfigKey(namespace(call), Resource.ALL, Resource.ALL));
@@ -79,18 +88,22 @@ final class ConfigImport {
             @Nullable List<Name> failData,
             @Nullable List<Name> skipData,
             @Nullable Integer unrecognizedCount,
-            @Nullable List<Unrecognized> unrecognizedData) {}
+            @Nullable List<Unrecognized> unrecognizedData,
+            @Nullable List<String> changeSetIds) {}
 
     private record Name(String dataId, String group) {}
 
     private record Unrecognized(String itemName) {}
 
     private final ConfigCalls calls;
+    private final AccessPolicy access;
     private final HttpCall call;
+    private final List<String> changeSetIds = new ArrayList<>();
     private final Queue<ConfigKey> written = new ConcurrentLinkedQueue<>();
     private final Queue<ConfigKey> existing = new ConcurrentLinkedQueue<>();
 
-    ConfigImport(ConfigCalls calls, HttpCall call) {
+    ConfigImport(ConfigCalls calls, AccessPolicy access, HttpCall call) {
+        this.access = access;
         this.calls = calls;
         this.call = call;
     }
@@ -114,7 +127,7 @@ final class ConfigImport {
                         ConfigArchive.invalid(POLICY.name(), UntrustedText.sanitize(text), "ABORT, SKIP or OVERWRITE"));
     }
 
-    Report run(AccessPolicy access) {
+    Report run() {
         Upload upload = new Upload(call);
         Policy policy = policy(upload.text(POLICY, Policy.ABORT.name()));
         boolean lenient = call.params().get(SKIP_INVALID);
@@ -129,7 +142,7 @@ final class ConfigImport {
         return store(policy, archive);
     }
 
-    ImportPreview preview(ArchiveSyntax syntax, AccessPolicy access) {
+    ImportPreview preview(ArchiveSyntax syntax) {
         ConfigOperator configuration = calls.configuration();
         ConfigArchive archive = read(true);
         ConfigBatches.authorize(access, call, Rule.INSPECT, archive.entries().keySet());
@@ -148,6 +161,10 @@ final class ConfigImport {
     }
 
     private Report store(Policy policy, ConfigArchive archive) {
+        String token = call.params().get(TOKEN);
+        if (token != null) {
+            return storePreviewed(policy, archive, token);
+        }
         boolean strict = call.params().get(STRICT);
         Report report = apply(policy, archive);
         List<Name> conflicts = report.failData();
@@ -161,6 +178,53 @@ final class ConfigImport {
                             : ResultBody.error(409, ResultBody.Code.CONFLICT, text));
         }
         return report;
+    }
+
+    private Report storePreviewed(Policy policy, ConfigArchive archive, String token) {
+        if (policy == Policy.ABORT) {
+            throw POLICY.refusal(policy.name(), "SKIP or OVERWRITE beside a token");
+        }
+        call.await(calls.configuration().catchUp());
+        ImportPlan plan = ImportPlan.of(archive, calls.configuration(), call.origin());
+        if (!plan.token().equals(token)) {
+            throw new RejectedRequest(ResultBody.error(
+                    409,
+                    ResultBody.Code.CONFLICT,
+                    "token: " + UntrustedText.sanitize(token)
+                            + " (expected: that of a new preview, since entries have changed); nothing was changed"));
+        }
+        List<List<ChangeSet.Item>> sets = plan.sets(policy == Policy.OVERWRITE);
+        int total = sets.stream().mapToInt(List::size).sum();
+        ChangeSetCalls changeSets = new ChangeSetCalls(calls, access);
+        for (List<ChangeSet.Item> items : sets) {
+            ChangeSet.Result result;
+            try {
+                result = call.await(changeSets.apply(
+                        changeSets.check(call, new ChangeSet(items, ""), Rule.OPERATE), calls.auditor(call)));
+            } catch (RegistryException e) {
+                throw written.isEmpty() ? e : stopped(e, total);
+            }
+            if (result.isRefused()) {
+                throw written.isEmpty()
+                        ? new RejectedRequest(ChangeSetReport.refusal(result))
+                        : stopped(
+                                new RegistryException(ErrorCode.ILLEGAL_STATE, "an entry has changed meanwhile"),
+                                total);
+            }
+            items.forEach(item -> written.add(item.key()));
+            Stream.ofNullable(result.id()).forEach(changeSetIds::add);
+        }
+        existing.addAll(Sets.difference(archive.entries().keySet(), Set.copyOf(written)));
+        return report(archive, List.of(), existing);
+    }
+
+    private RegistryException stopped(RegistryException cause, int total) {
+        return Fault.STOPPED.after(
+                cause,
+                "import stopped with at least " + written.size() + " of " + total
+                        + " entries written; repeat it with policy SKIP or OVERWRITE: " + cause.getMessage(),
+                written.size(),
+                total);
     }
 
     private Report apply(Policy policy, ConfigArchive archive) {
@@ -181,12 +245,7 @@ final class ConfigImport {
         try {
             write(wanted, policy == Policy.OVERWRITE ? "" : IF_ABSENT);
         } catch (RegistryException e) {
-            throw Fault.STOPPED.after(
-                    e,
-                    "import stopped with at least " + written.size() + " of " + wanted.size()
-                            + " entries written; repeat it with policy SKIP or OVERWRITE: " + e.getMessage(),
-                    written.size(),
-                    wanted.size());
+            throw stopped(e, wanted.size());
         }
         return policy == Policy.ABORT ? report(archive, existing, List.of()) : report(archive, List.of(), existing);
     }
@@ -231,7 +290,8 @@ final class ConfigImport {
                 names(failed),
                 names(skipped),
                 files.isEmpty() ? null : files.size(),
-                files.isEmpty() ? null : files);
+                files.isEmpty() ? null : files,
+                changeSetIds.isEmpty() ? null : changeSetIds);
     }
 
     private static @Nullable List<Name> names(Collection<ConfigKey> keys) {

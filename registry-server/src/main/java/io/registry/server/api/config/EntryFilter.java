@@ -22,6 +22,7 @@ import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -59,6 +60,11 @@ record EntryFilter(
 
     private static final Param<Boolean> GENERATED = Param.bool(
             "generated", "Only the definitions, mappings and revisions that Dubbo writes; if false, only the others.");
+
+    private static final Param<Set<Long>> EXCEPT = Param.text("exceptIds", "Leaves out these ids, separated by commas.")
+            .map(list -> Stream.of(list.split(","))
+                    .map(id -> ConfigParams.id("exceptIds", id))
+                    .collect(Collectors.toSet()));
 
     /** An entry passes if one of its values fits one that the parameter names. */
     private record Criterion(Param<List<String>> param, BiFunction<ConfigKey, ConfigEntry, List<String>> values) {}
@@ -110,7 +116,14 @@ record EntryFilter(
             EntryFilter::read,
             Stream.<Input>concat(
                             Stream.of(
-                                    SEARCH, ConfigParams.NAMESPACE, ConfigParams.IDS, KEYWORD, FROM, BEFORE, GENERATED),
+                                    SEARCH,
+                                    ConfigParams.NAMESPACE,
+                                    ConfigParams.IDS,
+                                    EXCEPT,
+                                    KEYWORD,
+                                    FROM,
+                                    BEFORE,
+                                    GENERATED),
                             CRITERIA.stream().map(Criterion::param))
                     .toArray(Input[]::new));
 
@@ -203,6 +216,10 @@ record EntryFilter(
         Predicate<Map.Entry<ConfigKey, ConfigEntry>> test =
                 each -> fits.test(namespace, each.getKey().namespace())
                         && (ids.isEmpty() || ids.contains(each.getValue().id()));
+        Set<Long> except = params.get(EXCEPT);
+        if (except != null) {
+            test = test.and(each -> !except.contains(each.getValue().id()));
+        }
         String from = params.get(FROM);
         String before = params.get(BEFORE);
         test = test.and(each -> (from == null || compare(each.getKey(), from) >= 0)

@@ -5,6 +5,7 @@ import io.registry.api.error.RegistryException;
 import io.registry.server.api.config.ListenerQueries.Found;
 import io.registry.server.api.config.ListenerQueries.Listener;
 import io.registry.server.core.config.Heal;
+import io.registry.server.core.event.Failures;
 import io.registry.server.core.member.MemberResult;
 import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.Fault.Note;
@@ -188,7 +189,15 @@ final class Healing {
                 .thenComposeAsync(any -> way.second(written), timer)
                 .whenComplete((done, failure) -> waiting.release())
                 .thenApply(done -> way.response(Writes.of(2, wait.warning(warnings))))
-                .exceptionally(RollbackRoutes::conflictOrThrow));
+                .exceptionally(Healing::unfinished));
+    }
+
+    /** The second write has failed, which must not pass for a call that has changed nothing. */
+    private static Response unfinished(Throwable failure) {
+        if (Failures.cause(failure) instanceof RegistryException e && e.code() != ErrorCode.ILLEGAL_STATE) {
+            throw Fault.ROLLBACK_UNFINISHED.error(e.code(), String.valueOf(e.getMessage()));
+        }
+        return RollbackRoutes.conflictOrThrow(failure).because(Fault.ROLLBACK_OVERTAKEN.with());
     }
 
     /** Returns null, and adds a warning, if it was refused. That must not block the way back. */

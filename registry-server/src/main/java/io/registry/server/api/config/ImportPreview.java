@@ -7,7 +7,6 @@ import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param invalid entries that cannot be stored
  * @param unrecognized files that are no entries, and described entries that have no file
+ * @param token makes the import or clone do only what this shows
  * @param syntax null if all texts are well-formed, and for a clone
  * @param warnings the first of each well-formed text; null if there are none, and for a clone
  */
@@ -25,6 +25,8 @@ record ImportPreview(
         List<Name> equal,
         List<Invalid> invalid,
         List<String> unrecognized,
+        String token,
+        SetsByPolicy changeSets,
         ArchiveSyntax.@Nullable Findings syntax,
         @Nullable List<ArchiveSyntax.Malformed> warnings) {
 
@@ -42,6 +44,9 @@ record ImportPreview(
 
     record Imported(@Nullable String content, String type, String desc, String configTags, String appName) {}
 
+    /** How many change sets a write with the token takes. */
+    record SetsByPolicy(int skip, int overwrite) {}
+
     record Invalid(String file, String reason, String fault) {}
 
     static ImportPreview of(ConfigArchive archive, ConfigOperator configuration, Origin origin) {
@@ -49,19 +54,20 @@ record ImportPreview(
         List<Changed> changed = new ArrayList<>();
         List<Name> equal = new ArrayList<>();
         int room = SHOWN_CHARS_MAX;
-        for (Map.Entry<ConfigKey, ConfigOperator.Draft> each : archive.entries().entrySet()) {
-            ConfigKey key = each.getKey();
-            ConfigEntry before = configuration.get(key);
+        ImportPlan plan = ImportPlan.of(archive, configuration, origin);
+        for (ImportPlan.Step step : plan.steps()) {
+            ConfigKey key = step.key();
+            ConfigEntry before = step.before();
             if (before == null) {
                 added.add(new Name(key.group(), key.dataId()));
                 continue;
             }
-            ConfigEntry after = configuration.preview(origin, key, each.getValue(), before);
-            List<String> differences = EntryDifferences.between(configuration.encryption(), key, before, after);
+            List<String> differences = step.differences();
             if (differences.isEmpty()) {
                 equal.add(new Name(key.group(), key.dataId()));
                 continue;
             }
+            ConfigEntry after = configuration.preview(origin, key, step.draft(), before);
             boolean shown = differences.contains("content") && after.content().length() <= room;
             room -= shown ? after.content().length() : 0;
             changed.add(new Changed(
@@ -70,7 +76,6 @@ record ImportPreview(
                     differences,
                     imported(after, shown ? configuration.encryption().text(key, after) : null)));
         }
-        configuration.checkRoom(added.size());
         return new ImportPreview(
                 added,
                 changed,
@@ -82,12 +87,15 @@ record ImportPreview(
                                 each.getValue().fault()))
                         .toList(),
                 archive.unrecognized().stream().map(UntrustedText::sanitize).toList(),
+                plan.token(),
+                new SetsByPolicy(plan.sets(false).size(), plan.sets(true).size()),
                 null,
                 null);
     }
 
     ImportPreview with(ArchiveSyntax.Result checked) {
-        return new ImportPreview(added, changed, equal, invalid, unrecognized, checked.syntax(), checked.warnings());
+        return new ImportPreview(
+                added, changed, equal, invalid, unrecognized, token, changeSets, checked.syntax(), checked.warnings());
     }
 
     private static Imported imported(ConfigEntry entry, @Nullable String text) {

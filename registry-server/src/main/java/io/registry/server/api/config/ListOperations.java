@@ -95,7 +95,7 @@ final class ListOperations {
         return Operation.of(
                         "Copies entries into a namespace. Needs the permission to read each original and to change each copy.",
                         routes.limited(call -> RecordJson.success(batches.copy(call, body, asCopy))))
-                .params(ConfigBatches.TARGET_NAMESPACE, ConfigImport.POLICY, ConfigImport.STRICT)
+                .params(ConfigBatches.TARGET_NAMESPACE, ConfigImport.POLICY, ConfigImport.STRICT, ConfigImport.TOKEN)
                 .body(body)
                 .returns(ConfigImport.Report.class);
     }

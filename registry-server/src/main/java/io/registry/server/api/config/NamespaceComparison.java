@@ -72,7 +72,8 @@ final class NamespaceComparison {
 
     record Report(int different, int onlyHere, int onlyThere, int equal, Page<Row> entries) {}
 
-    record Row(String groupName, String dataId, String state, List<String> differences) {}
+    /** {@code id} is that of the entry in the first namespace. */
+    record Row(@Nullable String id, String groupName, String dataId, String state, List<String> differences) {}
 
     /** {@code keys} is left out unless both texts can be read by key; {@code omitted} counts further ones. */
     record KeyRow(
@@ -192,6 +193,7 @@ final class NamespaceComparison {
         List<String> differences = here == null || there == null
                 ? List.of()
                 : EntryDifferences.between(configuration.encryption(), key, here, there);
-        return new Row(key.group(), key.dataId(), state(key, here, there).word, differences);
+        String id = here == null ? null : Long.toString(here.id());
+        return new Row(id, key.group(), key.dataId(), state(key, here, there).word, differences);
     }
 }

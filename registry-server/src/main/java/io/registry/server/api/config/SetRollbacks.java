@@ -35,15 +35,19 @@ import org.jspecify.annotations.Nullable;
  */
 record SetRollbacks(ChangeSetCalls changeSets, Rollbacks rollbacks, Healing healing) {
 
-    /** {@code checked} is the verdict on {@code set}, with the caller's permissions. */
-    Response apply(HttpCall call, Heal heal, ChangeSet set, Checked checked) {
+    /**
+     * {@code checked} is the verdict on {@code set}, with the caller's permissions. With {@code again}, a version
+     * that is stored already heals too, as in a rollback.
+     */
+    Response apply(HttpCall call, Heal heal, ChangeSet set, Checked checked, boolean again) {
         if (checked.result().isRefused()) {
             return ChangeSetReport.refusal(checked.result());
         }
         List<Step> steps = new ArrayList<>();
         for (int i = 0; i < set.items().size(); i++) {
+            Item item = set.items().get(i);
             Step step =
-                    checked.outcomes().get(i).changes() ? step(heal, set.items().get(i)) : null;
+                    checked.outcomes().get(i).changes() || again && item.version() != null ? step(heal, item) : null;
             if (step != null) {
                 steps.add(step);
             }
@@ -97,13 +101,16 @@ record SetRollbacks(ChangeSetCalls changeSets, Rollbacks rollbacks, Healing heal
                         return step == null
                                 ? item
                                 : Item.put(
-                                        item.key(),
-                                        item.expectedMd5(),
-                                        Objects.requireNonNull(step.interim().draft()));
+                                                item.key(),
+                                                item.expectedMd5(),
+                                                Objects.requireNonNull(
+                                                        step.interim().draft()))
+                                        .expecting(item.expectedMillis());
                     })
                     .toList();
             // The mark would leave the entries that are written once as unfinished.
-            boolean all = checked.outcomes().stream().filter(Outcome::changes).count() == steps.size();
+            boolean all =
+                    checked.outcomes().stream().allMatch(each -> !each.changes() || twice.containsKey(each.key()));
             result = call.await(write(items, all ? Heal.message(1, set.message()) : set.message()));
             return result.outcomes().stream()
                     .filter(each -> twice.containsKey(each.key()))
@@ -114,7 +121,7 @@ record SetRollbacks(ChangeSetCalls changeSets, Rollbacks rollbacks, Healing heal
         public CompletionStage<@Nullable Void> second(Map<ConfigKey, String> md5s) {
             List<Item> items = set.items().stream()
                     .filter(item -> md5s.containsKey(item.key()))
-                    .map(item -> new Item(item.key(), md5s.get(item.key()), item.draft(), item.version()))
+                    .map(item -> new Item(item.key(), md5s.get(item.key()), null, item.draft(), item.version()))
                     .toList();
             return write(items, Heal.message(2, set.message())).thenAccept(last -> {
                 // The MD5 of an encrypted text is known only once it is written.

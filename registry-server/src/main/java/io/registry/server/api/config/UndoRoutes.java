@@ -78,7 +78,7 @@ final class UndoRoutes {
 
     private Response undo(HttpCall call) {
         ChangeSet set = plan(call, Rule.OPERATE, call.params().get(ConfigCalls.MESSAGE));
-        return rollbacks.apply(call, Heal.ALWAYS, set, changeSets.check(call, set, Rule.OPERATE));
+        return rollbacks.apply(call, Heal.ALWAYS, set, changeSets.check(call, set, Rule.OPERATE), false);
     }
 
     private ChangeSet plan(HttpCall call, Rule rule, String message) {
