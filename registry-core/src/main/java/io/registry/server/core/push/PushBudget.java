@@ -11,8 +11,10 @@ import java.util.function.LongSupplier;
  * <p>Time is measured rather than estimated from bytes, so the budget follows the hardware and the state of the JIT
  * compiler.
  *
- * <p>Overdue pushes ignore the budget, so staleness stays bounded. A member that cannot push every subscription once
- * per {@code registry.push.max-delay} merges less, and needs more cores.
+ * <p>Overdue pushes ignore the budget, so staleness stays bounded. They are overdue early at first, because the cold start
+ * of a few thousand applications is over in seconds. If the budget stays short, the member needs its time for commands,
+ * and the delay grows to {@code registry.push.max-delay}. A member that cannot push every subscription once in that time
+ * merges less, and needs more cores.
  *
  * <p><b>Threading</b>: on the loop only.
  */
@@ -35,10 +37,18 @@ final class PushBudget {
     /** The divisor grows by one for each command in this time. */
     private static final double COMMAND_NANOS = (double) TimeUnit.MILLISECONDS.toNanos(5);
 
+    private static final long FIRST_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(600);
+
+    /** When the budget has been short for this long, a push waits for the longest delay. */
+    private static final long SHORTAGE_MAX_NANOS = TimeUnit.SECONDS.toNanos(30);
+
     private final LongSupplier commands;
     private long creditNanos = CAPACITY_NANOS;
     private long refilledNanos;
     private long commandsAtRefill;
+
+    /** Grows with the clock while the bucket is less than half full, and otherwise shrinks. */
+    private long shortageNanos;
 
     /** {@code commands} counts the commands that the member has run. */
     PushBudget(LongSupplier commands, long nowNanos) {
@@ -48,6 +58,12 @@ final class PushBudget {
 
     boolean hasCredit() {
         return creditNanos > 0;
+    }
+
+    /** Returns how long a push that is not urgent now waits for credit. */
+    long delayNanos(long maxDelayNanos) {
+        long grown = (long) ((double) maxDelayNanos * shortageNanos / SHORTAGE_MAX_NANOS);
+        return Math.max(grown, Math.min(FIRST_DELAY_NANOS, maxDelayNanos));
     }
 
     void charge(long nanos) {
@@ -62,6 +78,8 @@ final class PushBudget {
         long total = commands.getAsLong();
         double divisor = Math.min(DIVISOR_MAX, IDLE_DIVISOR + (total - commandsAtRefill) * COMMAND_NANOS / elapsed);
         creditNanos = Math.min(CAPACITY_NANOS, creditNanos + (long) (elapsed / divisor));
+        long change = creditNanos < CAPACITY_NANOS / 2 ? elapsed : -elapsed;
+        shortageNanos = Math.max(0, Math.min(SHORTAGE_MAX_NANOS, shortageNanos + change));
         refilledNanos = nowNanos;
         commandsAtRefill = total;
     }

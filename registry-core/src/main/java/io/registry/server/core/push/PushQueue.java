@@ -153,8 +153,9 @@ final class PushQueue {
     private void enqueue(PushBatch batch) {
         batch.gathering = null;
         batch.arrival = ++arrivals;
-        batch.dueNanos =
-                batch.urgent ? nanos.getAsLong() + maxDelayNanos / URGENT_DIVISOR : batch.sinceNanos + maxDelayNanos;
+        batch.dueNanos = batch.urgent
+                ? nanos.getAsLong() + maxDelayNanos / URGENT_DIVISOR
+                : batch.sinceNanos + budget.delayNanos(maxDelayNanos);
         PushBatch first = head(ordinary);
         if (!batch.urgent && first != null && first.isRunning() && first.dueNanos - batch.dueNanos > 0) {
             batch.dueNanos = first.dueNanos;

@@ -35,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
+import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -52,6 +53,7 @@ class PushQueueTest {
     private static final int PUSHES_PER_MILLI = 10;
     private static final long MAX_DELAY = PushConfig.defaults().maxDelay().toMillis();
     private static final long URGENT_DELAY = MAX_DELAY / 16;
+    private static final long FIRST_DELAY = 600;
 
     /** The queue looks at its deadlines this often. */
     private static final long POLL = PushBudget.REFILL_MILLIS;
@@ -158,9 +160,9 @@ class PushQueueTest {
         connections.acknowledged(client.client, client.pushes.get(before - 1).id(), false);
         change(large);
 
-        run(2_000, BUSY, tick -> {});
+        run(1_000 + FIRST_DELAY / 2, BUSY, tick -> {});
         assertThat(client.pushes).hasSize(before);
-        run(MAX_DELAY, BUSY, tick -> {});
+        run(FIRST_DELAY, BUSY, tick -> {});
         assertThat(client.pushes).hasSize(before + 1);
     }
 
@@ -200,25 +202,28 @@ class PushQueueTest {
     private double shareOfPushes(int commandsPerSecond) {
         List<ServiceKey> services = followed(commandsPerSecond == 0 ? 100 : 10, 100);
         IntConsumer churn = tick -> change(services.get(tick % services.size()));
-        // Until the initial credit is spent.
-        run(15_000, commandsPerSecond, churn);
+        // Until the initial credit is spent, and the delay has grown.
+        run(45_000, commandsPerSecond, churn);
         long before = sent;
         run(10_000, commandsPerSecond, churn);
         return (double) (sent - before) / PUSHES_PER_MILLI / 10_000;
     }
 
     @Test
-    void inAStormEveryServiceIsPushedWithinTheLongestDelayAndNotMuchMoreOften() {
+    void aStormIsPushedSoonAtFirstAndOnlyWithinTheLongestDelayOnceItHasLasted() {
         List<ServiceKey> services =
                 IntStream.range(0, 40).mapToObj(i -> service("s" + i)).toList();
         List<Follower> watched =
                 services.stream().map(service -> follow(service, 100).get(99)).toList();
-        long before = sent;
-
-        run(20_000, BUSY, tick -> {
+        LongFunction<IntConsumer> storm = delay -> tick -> {
             change(services.get(tick % services.size()));
-            assertThat(watched).allMatch(follower -> follower.lag() <= MAX_DELAY + 2 * POLL);
-        });
+            assertThat(watched).allMatch(follower -> follower.lag() <= delay + 2 * POLL);
+        };
+
+        run(5_000, BUSY, storm.apply(FIRST_DELAY));
+        run(30_000, BUSY, storm.apply(MAX_DELAY));
+        long before = sent;
+        run(20_000, BUSY, storm.apply(MAX_DELAY));
 
         // Unmerged, 2,000 changes would be 200,000 pushes.
         assertThat(sent - before).isLessThan(30_000);
@@ -228,6 +233,9 @@ class PushQueueTest {
         core.time.advance(Duration.ofSeconds(1));
         change(services.get(0));
         assertThat(watched.get(0).isCurrent()).isTrue();
+
+        core.time.advance(Duration.ofSeconds(30));
+        run(5_000, BUSY, storm.apply(FIRST_DELAY));
     }
 
     @Test
@@ -265,7 +273,7 @@ class PushQueueTest {
                                         0)),
                 Named.of("removed after an addition", t -> {
                     t.register("c", instance("127.0.0.1", 3));
-                    t.run(500, BUSY, tick -> {});
+                    t.run(FIRST_DELAY / 4, BUSY, tick -> {});
                     t.connections.gone(t.publisher("a"), false);
                 }),
                 Named.of("awaited", t -> {
@@ -308,9 +316,9 @@ class PushQueueTest {
         overdraw();
 
         change.accept(this);
-        run(MAX_DELAY / 2, BUSY, tick -> {});
+        run(FIRST_DELAY - POLL, BUSY, tick -> {});
         assertThat(follower.isCurrent()).isFalse();
-        run(MAX_DELAY / 2 + POLL, BUSY, tick -> {});
+        run(2 * POLL, BUSY, tick -> {});
 
         assertThat(follower.isCurrent()).isTrue();
     }
@@ -421,7 +429,7 @@ class PushQueueTest {
         run(2_000, 0, flap);
 
         register("c", instance("127.0.0.1", 3));
-        run(MAX_DELAY - POLL, 0, flap);
+        run(FIRST_DELAY - POLL, 0, flap);
         assertThat(follower.isCurrent()).isFalse();
         run(3 * POLL, 0, flap);
 
@@ -447,7 +455,7 @@ class PushQueueTest {
         followOrders();
         overdraw();
         Follower follower = subscribe(ORDERS);
-        run(1_000, BUSY, tick -> {});
+        run(FIRST_DELAY / 2, BUSY, tick -> {});
         assertThat(follower.pushes).isZero();
 
         connections.subscribe(follower.client, ORDERS, Selection.ALL);
@@ -492,7 +500,7 @@ class PushQueueTest {
         overdraw();
         long changedNanos = now() * 1_000_000;
         register("c", instance("127.0.0.1", 3));
-        run(1_000, BUSY, tick -> {});
+        run(FIRST_DELAY / 2, BUSY, tick -> {});
 
         List<Long> since = new ArrayList<>();
         SubscriptionState.forEach(core.pushes, ORDERS, state -> since.add(state.behindSinceNanos()));
