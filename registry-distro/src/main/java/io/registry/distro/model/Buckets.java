@@ -27,7 +27,7 @@ public final class Buckets {
 
     /** Returns the bucket of a client, 0..{@value #COUNT}-1, by a fixed function of its id. */
     public static int of(ClientId client) {
-        return (int) (Checksum.of(client.value()) & (COUNT - 1));
+        return (int) (client.checksum() & (COUNT - 1));
     }
 
     public static Buckets of(Collection<ClientId> clients) {

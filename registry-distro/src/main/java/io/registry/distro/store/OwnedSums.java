@@ -56,8 +56,7 @@ public final class OwnedSums {
     private static long sum(DistroRecord<?> record, long contentSum) {
         Version version = record.version();
         long sum = Checksum.of(
-                Checksum.of(record.client().value()),
-                Checksum.of(version.writer().value()));
+                record.client().checksum(), Checksum.of(version.writer().value()));
         sum = Checksum.of(sum, version.contentTime());
         sum = Checksum.of(sum, version.renewedTime());
         sum = Checksum.of(sum, version.timeouts());

@@ -4,6 +4,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Decides who may exceed a shared limit, so that an application which has filled it does not lock out the others.
@@ -22,7 +23,7 @@ public final class Reserve<H> {
     private static final int ALWAYS_SMALL = 10;
 
     private final long limit;
-    private final ConcurrentMap<H, Long> held = new ConcurrentHashMap<>();
+    private final ConcurrentMap<H, AtomicLong> held = new ConcurrentHashMap<>();
     private volatile int largeHolders;
 
     public Reserve(long limit) {
@@ -48,19 +49,19 @@ public final class Reserve<H> {
         if (more == 0) {
             return;
         }
-        long before = held(holder);
-        long after = before + more;
+        long after = held.computeIfAbsent(holder, any -> new AtomicLong()).addAndGet(more);
         if (after == 0) {
             held.remove(holder);
-        } else {
-            held.put(holder, after);
         }
-        int large = largeHolders;
-        largeHolders = large + (isLarge(after, limit) ? 1 : 0) - (isLarge(before, limit) ? 1 : 0);
+        if (isLarge(after, limit) != isLarge(after - more, limit)) {
+            int large = largeHolders;
+            largeHolders = large + Long.signum(more);
+        }
     }
 
     public long held(H holder) {
-        return held.getOrDefault(holder, 0L);
+        AtomicLong amount = held.get(holder);
+        return amount == null ? 0 : amount.get();
     }
 
     /** Returns whether a holder may get more, while all together use this much. */
@@ -88,6 +89,8 @@ public final class Reserve<H> {
 
     /** Scans the holders. */
     public Optional<Map.Entry<H, Long>> largest() {
-        return held.entrySet().stream().max(Map.Entry.comparingByValue());
+        return held.entrySet().stream()
+                .map(each -> Map.entry(each.getKey(), each.getValue().get()))
+                .max(Map.Entry.comparingByValue());
     }
 }

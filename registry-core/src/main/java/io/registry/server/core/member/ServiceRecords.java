@@ -61,7 +61,7 @@ public record ServiceRecords(BucketSums sums, int count, int orphans, boolean hi
         }
 
         private long total() {
-            long total = Checksum.of(Checksum.of(client.value()), Checksum.of(owner.value()));
+            long total = Checksum.of(client.checksum(), Checksum.of(owner.value()));
             total = Checksum.of(total, ownerIncarnation);
             total = Checksum.of(total, version.contentTime());
             total = Checksum.of(total, version.renewedTime());

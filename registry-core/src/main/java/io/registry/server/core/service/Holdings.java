@@ -11,6 +11,7 @@ import io.registry.server.core.client.Reserve;
 import io.registry.server.core.event.Origin;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
@@ -182,6 +183,9 @@ public final class Holdings {
     /** Gives a service to a holder, or to nobody once it is removed. */
     void assign(ServiceEntry service, @Nullable HolderId holder) {
         HolderId before = service.holder;
+        if (Objects.equals(before, holder)) {
+            return;
+        }
         if (before != null) {
             services.add(before, -1);
         }
