@@ -36,7 +36,8 @@
  *   reason?: string, values?: Record<string, string>}} Problem
  * @typedef {{name: string, format: string, lastMessageMillis?: number}} Target
  * @typedef {{fromMillis: number, stepMillis: number, came: number[], gone: number[]}} Activity
- * @typedef {{denial: {user: string, address: string, action: string, resource: string, reason: string},
+ * @typedef {{denial: {user: string, address: string, action: string, resource: string, reason: string,
+ *   denied?: boolean},
  *   count: number, lastMillis: number, granted: boolean, roles: string[], application?: string,
  *   applicationAtAddress?: string}} Denial
  * @typedef {{username: string, source: string, administrator: boolean, roles: string[], groupRoles: string[]}} Account

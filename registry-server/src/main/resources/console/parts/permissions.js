@@ -7,7 +7,7 @@ import {html, nothing} from '../lit.js';
 import {once, watch} from '../live.js';
 import {namespaceName, NAMESPACES, namespaces} from '../namespaces.js';
 import {announce} from '../outcome.js';
-import {chosenNamespace, listing} from '../route.js';
+import {chosenNamespace, listing, route} from '../route.js';
 import {t, term} from '../text.js';
 import {badge, button, card, failed, filter, icon, loaded, notice, pager, table} from '../ui.js';
 
@@ -18,14 +18,22 @@ const OTHER = ':';
 
 export function permissions() {
   const {search, sort, pageNo} = listing();
+  const {role} = route().params;
   return card(
-    t('tab.permissions'),
+    role ? t('permissionsOfRole', role) : t('tab.permissions'),
     loaded(
-      watch('auth/permission/list', {}, {search: 'blur', role: search && `*${search}*`, sort, pageNo}),
+      watch(
+        'auth/permission/list',
+        {},
+        {...(role ? {role} : {search: 'blur', role: search && `*${search}*`}), sort, pageNo},
+      ),
       page => [permissionTable(page.pageItems, true), pager(page)],
       t('administrator'),
     ),
-    [filter('search', t('search')), button([icon('plus'), t('grant')], () => grantTo(search), 'primary')],
+    [
+      role ? nothing : filter('search', t('search')),
+      button([icon('plus'), t('grant')], () => grantTo(role ?? search), 'primary'),
+    ],
   );
 }
 
@@ -61,7 +69,7 @@ const isUnknown = id => !id.includes('*') && once(NAMESPACES).data?.every(each =
 /** Returns nothing after a failure, which it shows. @param {'auth/role/search' | 'auth/user/search'} path */
 export async function names(path) {
   const {data, failure} = await get(path);
-  if (failure) announce(failed(failure, t('administrator')));
+  if (failure) announce(() => failed(failure, t('administrator')));
   return data;
 }
 
@@ -72,7 +80,7 @@ export const choices = (values, label = value => value) => values.map(value => [
 export async function grantTo(role) {
   const roles = (await names('auth/role/search'))?.filter(each => each !== ADMIN_ROLE);
   if (!roles) return;
-  if (!roles.length) return announce(t('roleFirst'));
+  if (!roles.length) return announce(() => t('roleFirst'));
   const ids = namespaces().map(({id}) => id);
   /** @type {Field[]} */
   const fields = [
@@ -109,7 +117,8 @@ export async function grantTo(role) {
   const resource = ({namespace, id, group, area, name}) =>
     `${id ?? namespace}:${group}:${area || (name?.includes('/') ? '*/' : '')}${name}`;
   propose({
-    title: t('grant'),
+    title: () => t('grant'),
+    subject: values => `${values.role} ${resource(values)}`,
     need: t('administrator'),
     fields,
     effect: values => [
@@ -128,18 +137,13 @@ export async function grantTo(role) {
 export function removal(path, params, effect, reversible = false) {
   return button(t('remove'), () =>
     propose({
-      title: t('remove'),
+      title: () => t('remove'),
       subject: Object.values(params).join(' '),
       need: t('administrator'),
       dangerous: true,
       effect: () => effect,
       calls: () => ({method: 'DELETE', path, params}),
       undo: reversible ? () => ({method: 'POST', path, params}) : undefined,
-      // The deletion of a user goes on to say what is left of them.
-      done: ({remaining}) => {
-        const left = remaining?.join(' ');
-        if (left) announce(html`<span>${t('done', t('remove'), String(params.username))} ${left}</span>`, false);
-      },
     }),
   );
 }

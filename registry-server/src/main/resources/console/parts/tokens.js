@@ -52,8 +52,8 @@ async function create(username) {
   if (!users) return;
   const terms = [7, 30, 90, 365].map(days => String(days * DAY_SECONDS));
   propose({
-    title: t('createToken'),
-    subject: username,
+    title: () => t('createToken'),
+    subject: values => `${values.name} (${username ?? values.username})`.trim(),
     need: t('passwordLogin'),
     fields: [
       {name: 'name', label: t('tokenName'), rule: 'token-name', placeholder: 'deploy'},
@@ -102,7 +102,7 @@ function showOnce({name, username, token}) {
 /** @param {ApiToken} token */
 function revoke({id, username, name}) {
   propose({
-    title: t('revokeToken'),
+    title: () => t('revokeToken'),
     subject: `${name} (${username})`,
     need: t('passwordLogin'),
     dangerous: true,

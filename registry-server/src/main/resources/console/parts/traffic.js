@@ -117,7 +117,7 @@ async function editRule(scope, subject, exists = true) {
 }
 
 /** @param {TrafficRule} rule */
-function removeRule(rule) {
+export function removeRule(rule) {
   const {namespaceId, groupName, serviceName} = rule;
   const scope = {namespaceId, groupName, serviceName};
   propose({

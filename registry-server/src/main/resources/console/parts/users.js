@@ -1,12 +1,12 @@
 // Users and their roles, and the page with all rights of one user.
 /** @import {Account} from '../types.js' */
-/** @import {Field} from '../action.js' */
+/** @import {Action, Field, Values} from '../action.js' */
 import {propose} from '../action.js';
 import {html, nothing} from '../lit.js';
 import {watch} from '../live.js';
 import {announce} from '../outcome.js';
+import {administers} from '../rights.js';
 import {link, listing, route} from '../route.js';
-import {session} from '../session.js';
 import {count, t, term} from '../text.js';
 import {button, card, filter, heading, icon, linkButton, loaded, notice, pager, table, textLink} from '../ui.js';
 import {ADMIN_ROLE, choices, grantTo, names, permissionTable, removal} from './permissions.js';
@@ -15,19 +15,21 @@ import {tokens} from './tokens.js';
 const PASSWORD_MIN = 8;
 
 const need = () => t('administrator');
-const manages = () => Boolean(session.user?.globalAdmin);
 
 /** @param {Account} account */
 const allRoles = ({roles, groupRoles}) => [...new Set([...roles, ...groupRoles])].sort();
 
-/** @param {string} name @returns {Field} */
-const passwordField = name => ({
-  name,
-  label: t('password'),
-  type: 'password',
-  min: PASSWORD_MIN,
-  hint: t('passwordHint', PASSWORD_MIN),
-});
+/** @returns {Field[]} */
+const passwordFields = () => [
+  {name: 'password', label: t('password'), type: 'password', min: PASSWORD_MIN, hint: t('passwordHint', PASSWORD_MIN)},
+  {name: 'again', label: t('passwordAgain'), type: 'password'},
+];
+
+/** @param {Values} values */
+const isRepeated = ({password, again}) => password === again;
+
+/** @param {Values} values */
+const mismatch = values => (values.again && !isRepeated(values) ? notice('warn', t('passwordsDiffer')) : nothing);
 
 export function users() {
   const {search, role, pageNo} = route().params;
@@ -58,7 +60,14 @@ export function users() {
       ],
       need(),
     ),
-    tools('auth/user', [{name: 'username', label: t('user')}, passwordField('password')], t('createUserEffect')),
+    tools(() => ({
+      title: () => t('createUser'),
+      subject: ({username}) => username,
+      fields: [{name: 'username', label: t('user')}, ...passwordFields()],
+      effect: values => [t('createUserEffect'), mismatch(values)],
+      ready: isRepeated,
+      calls: ({username, password}) => ({method: 'POST', path: 'auth/user', params: {username, password}}),
+    })),
   );
 }
 
@@ -83,9 +92,7 @@ export function roles() {
             title: t('tab.permissions'),
             kind: 'number',
             cell: ({role, permissions}) =>
-              role === ADMIN_ROLE
-                ? t('all')
-                : textLink(count(permissions), link('access', {tab: 'permissions', search: role})),
+              role === ADMIN_ROLE ? t('all') : textLink(count(permissions), link('access', {tab: 'permissions', role})),
           },
           {
             title: t('actions'),
@@ -104,7 +111,13 @@ export function roles() {
       ],
       need(),
     ),
-    tools('auth/role/definition', [{name: 'role', label: t('role')}], t('createRoleEffect')),
+    tools(() => ({
+      title: () => t('createRole'),
+      subject: ({role}) => role,
+      fields: [{name: 'role', label: t('role')}],
+      effect: () => t('createRoleEffect'),
+      calls: ({role}) => ({method: 'POST', path: 'auth/role/definition', params: {role, onlyNew: true}}),
+    })),
   );
 }
 
@@ -116,7 +129,7 @@ export function userPage(username) {
   const password = account && passwordButton(account);
   const history = linkButton([icon('history'), t('history')], link('history', {search: username, namespaceId: ''}));
   return [
-    manages()
+    administers()
       ? heading(
           username,
           source,
@@ -132,7 +145,7 @@ export function userPage(username) {
       ({account, permissions}) => [
         rolesOf(account),
         card(
-          t(manages() ? 'tab.permissions' : 'yourPermissions'),
+          t(administers() ? 'tab.permissions' : 'yourPermissions'),
           account.administrator ? notice('info', t('mayDoAll')) : permissionTable(permissions),
         ),
         tokens(username),
@@ -157,7 +170,7 @@ function rolesOf(account) {
       [
         {title: t('role'), cell: role => role},
         {title: t('givenBy'), cell: origin},
-        manages() && {
+        administers() && {
           title: t('actions'),
           kind: 'actions',
           cell: role =>
@@ -166,7 +179,7 @@ function rolesOf(account) {
       ],
       {empty: t('noRoles')},
     ),
-    manages() ? button([icon('plus'), t('giveRole')], () => giveRole(account)) : nothing,
+    administers() ? button([icon('plus'), t('giveRole')], () => giveRole(account)) : nothing,
   );
 }
 
@@ -174,15 +187,23 @@ function rolesOf(account) {
 async function giveRole({username, roles}) {
   const all = await names('auth/role/search');
   if (!all) return;
-  // The widest role comes last, so that it is not the default.
   const offered = [...all.filter(role => role !== ADMIN_ROLE), ADMIN_ROLE].filter(role => !roles.includes(role));
-  if (!offered.length) return announce(t('roleFirst'));
+  if (!offered.length) return announce(() => t('roleFirst'));
   propose({
-    title: t('giveRole'),
-    subject: username,
+    title: () => t('giveRole'),
+    subject: ({role}) => `${role} (${username})`.trim(),
     need: need(),
-    fields: [{name: 'role', label: t('role'), options: choices(offered)}],
-    effect: ({role}) => (role === ADMIN_ROLE ? notice('warn', t('mayDoAll')) : t('joinsRole', username)),
+    // The widest role is never the default.
+    fields: [
+      {
+        name: 'role',
+        label: t('role'),
+        options: choices(offered[0] === ADMIN_ROLE ? ['', ADMIN_ROLE] : offered, role => role || t('entries.choose')),
+      },
+    ],
+    ready: ({role}) => Boolean(role),
+    effect: ({role}) =>
+      role === ADMIN_ROLE ? notice('warn', t('mayDoAll')) : role ? t('joinsRole', username) : t('roleFirst'),
     calls: ({role}) => ({method: 'POST', path: 'auth/role', params: {role, username}}),
     undo: ({role}) => ({method: 'DELETE', path: 'auth/role', params: {role, username}}),
   });
@@ -191,7 +212,7 @@ async function giveRole({username, roles}) {
 /** @param {string} role */
 function keep(role) {
   propose({
-    title: t('keepRole'),
+    title: () => t('keepRole'),
     subject: role,
     need: need(),
     effect: () => t('createRoleEffect'),
@@ -203,25 +224,19 @@ function keep(role) {
 function passwordButton({username, source}) {
   const change = () =>
     propose({
-      title: t('changePassword'),
+      title: () => t('changePassword'),
       subject: username,
       need: t('passwordLogin'),
-      fields: [passwordField('newPassword')],
-      effect: () => t('passwordEffect'),
-      calls: values => ({method: 'PUT', path: 'auth/user', params: {username, ...values}}),
+      fields: passwordFields(),
+      effect: values => [t('passwordEffect'), mismatch(values)],
+      ready: isRepeated,
+      calls: ({password}) => ({method: 'PUT', path: 'auth/user', params: {username, newPassword: password}}),
     });
   return source === 'local' ? button(t('changePassword'), change) : nothing;
 }
 
-/** @param {string} path @param {Field[]} fields @param {string} effect */
-function tools(path, fields, effect) {
-  const create = () =>
-    propose({
-      title: t('create'),
-      need: need(),
-      fields,
-      effect: () => effect,
-      calls: params => ({method: 'POST', path, params}),
-    });
+/** @param {() => Omit<Action, 'need'>} creation */
+function tools(creation) {
+  const create = () => propose({...creation(), need: need()});
   return [filter('search', t('search')), button([icon('plus'), t('create')], create, 'primary')];
 }

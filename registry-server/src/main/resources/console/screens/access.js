@@ -1,14 +1,14 @@
 /** @import {Denial} from '../types.js' */
 import {propose} from '../action.js';
 import {html, nothing} from '../lit.js';
-import {once, watch} from '../live.js';
+import {polled, watch} from '../live.js';
 import {namespaceName} from '../namespaces.js';
 import {denialCause} from '../parts/calls.js';
-import {eventTable} from '../parts/events.js';
 import {sources} from '../parts/login-sources.js';
 import {permissions} from '../parts/permissions.js';
 import {tokens} from '../parts/tokens.js';
 import {roles, userPage, users} from '../parts/users.js';
+import {administers} from '../rights.js';
 import {link, listing, route} from '../route.js';
 import {session} from '../session.js';
 import {count, t, term, time} from '../text.js';
@@ -19,6 +19,7 @@ import {
   card,
   filter,
   heading,
+  icon,
   linkButton,
   loaded,
   loginLink,
@@ -29,15 +30,17 @@ import {
 } from '../ui.js';
 
 const TABS = new Map(Object.entries({denied, users, roles, permissions, tokens, sources, keys}));
+/** The only reason that a permission mends. */
+const NOT_ALLOWED = 'authorization failed!';
 const need = () => t('administrator');
 const roleField = () => ({name: 'role', label: t('role')});
 
 export function view() {
   const {user} = session;
   const {tab: current = 'denied', user: shown} = route().params;
-  if (user && !user.globalAdmin) return userPage(user.username);
+  if (user && !administers()) return userPage(user.username);
   if (user && shown) return userPage(shown);
-  const mode = once('admin/core/access/mode').data;
+  const mode = polled('admin/core/access/mode').data;
   const title = heading(
     t('access'),
     term(mode?.operators ? 'clientMode' : 'mode', mode?.clients),
@@ -50,51 +53,48 @@ export function view() {
 }
 
 function denied() {
-  const refusals = watch('admin/ns/history', {audit: true, kind: 'refused', limit: 10});
-  const reporting = once('admin/core/access/mode').data?.clients === 'report';
-  return [
-    !reporting
-      ? nothing
-      : card(
-          t('wouldBeDenied'),
-          loaded(
-            watch('admin/core/access/denials', {}, listing()),
-            page => [
-              table(
-                page.pageItems,
-                [
-                  {
-                    title: t('user'),
-                    sort: 'user',
-                    cell: ({denial, application, applicationAtAddress: guess}) =>
-                      html`${denial.user || t('anonymous')}<small
-                          >${[application, denial.address, guess && t('runsThere', guess)].filter(Boolean).join(' · ')}</small
-                        >`,
-                  },
-                  {
-                    title: t('resource'),
-                    sort: 'resource',
-                    cell: ({denial}) => html`${resource(denial.resource)}<small>${denial.action}</small>`,
-                  },
-                  {title: t('cause'), cell: ({denial}) => denialCause(denial.reason)},
-                  {title: t('calls'), sort: 'count', kind: 'number', cell: row => count(row.count)},
-                  {title: t('time'), sort: 'time', cell: row => ago(row.lastMillis)},
-                  {title: t('actions'), kind: 'actions', cell: remedy},
-                ],
-                {key: row => JSON.stringify(row.denial), faded: row => row.granted, empty: t('noDenials')},
-              ),
-              pager(page),
-            ],
-            need(),
-          ),
-          filter('search', t('search')),
+  return card(
+    t('tab.denied'),
+    loaded(
+      watch('admin/core/access/denials', {denied: true}, listing()),
+      page => [
+        table(
+          page.pageItems,
+          [
+            {
+              title: t('user'),
+              sort: 'user',
+              cell: ({denial, application, applicationAtAddress: guess}) =>
+                html`${denial.user || t('anonymous')}<small
+                    >${[application, denial.address, guess && t('runsThere', guess)].filter(Boolean).join(' · ')}</small
+                  >`,
+            },
+            {
+              title: t('resource'),
+              sort: 'resource',
+              cell: ({denial}) =>
+                denial.action ? html`${resource(denial.resource)}<small>${denial.action}</small>` : '–',
+            },
+            {
+              title: t('cause'),
+              cell: ({denial}) =>
+                html`${denialCause(denial.reason)}<small>${t(denial.denied ? 'wasDenied' : 'wouldBeDenied')}</small>`,
+            },
+            {title: t('calls'), sort: 'count', kind: 'number', cell: row => count(row.count)},
+            {title: t('time'), sort: 'time', cell: row => ago(row.lastMillis)},
+            {title: t('actions'), kind: 'actions', cell: remedy},
+          ],
+          {key: row => JSON.stringify(row.denial), faded: row => row.granted, empty: t('noDenials')},
         ),
-    card(
-      t('wereDenied'),
-      loaded(refusals, data => eventTable(data), need()),
-      linkButton(t('show'), link('history', {kind: 'refused', namespaceId: ''})),
+        pager(page),
+      ],
+      need(),
     ),
-  ];
+    [
+      filter('search', t('search')),
+      linkButton([icon('history'), t('history')], link('history', {kind: 'refused', namespaceId: ''})),
+    ],
+  );
 }
 
 /** Adds the name of the namespace, if it has one. @param {string} pattern */
@@ -108,6 +108,7 @@ function resource(pattern) {
 function remedy(row) {
   if (row.granted) return badge('good', t('granted'));
   if (!row.denial.user) return t('giveLogin');
+  if (row.denial.reason !== NOT_ALLOWED) return nothing;
   // The report names only read-only tokens, and no user's name has a blank.
   if (row.denial.user.includes(' ')) return t('onlyReading');
   return row.denial.action ? button(t('grant'), () => grant(row)) : t('lacks', row.denial.user, need());
@@ -117,7 +118,7 @@ function remedy(row) {
 function grant({denial: {user, action, resource}, roles}) {
   /** @param {string} method @param {string | undefined} role */
   const permit = (method, role) => ({method, path: 'auth/permission', params: {role, resource, action}});
-  const common = {title: t('grant'), subject: user, need: need()};
+  const common = {title: () => t('grant'), subject: `${user} ${action} ${resource}`, need: need()};
   if (roles.length) {
     // None of the user's roles has the permission yet, so revoking it is an exact undo.
     propose({
@@ -140,7 +141,7 @@ function grant({denial: {user, action, resource}, roles}) {
 function keys() {
   const rotate = () =>
     propose({
-      title: t('rotate'),
+      title: () => t('rotate'),
       need: need(),
       fields: [
         {

@@ -1,11 +1,11 @@
 /** @import {Member, Peer, Service, Target} from '../types.js' */
 import {propose} from '../action.js';
+import {serverNow} from '../clock.js';
 import {detail} from '../errors.js';
 import {html, nothing} from '../lit.js';
-import {once, refresh, watch} from '../live.js';
-import {may, onlyVisible} from '../rights.js';
+import {once, refresh, snapshot, watch} from '../live.js';
+import {administers, may, onlyVisible} from '../rights.js';
 import {chosenNamespace, chosenService} from '../route.js';
-import {session} from '../session.js';
 import {count, duration, fromNow, t, term, time} from '../text.js';
 import {
   ago,
@@ -21,12 +21,13 @@ import {
   permission,
   serviceFilters,
   table,
+  writeButton,
 } from '../ui.js';
 
 const PATH = 'admin/core/cluster/member';
 
-/** Without a login, the dialog offers one. */
-const mayManage = () => session.user?.globalAdmin ?? true;
+/** @param {number} members */
+const majority = members => Math.floor(members / 2) + 1;
 
 export function view() {
   const summary = watch('admin/core/state/summary', onlyVisible());
@@ -36,6 +37,9 @@ export function view() {
   return [
     heading(t('cluster'), t('clusterLead')),
     loaded(summary, ({members, notificationTargets}) => [
+      members.some(({leader}) => leader)
+        ? nothing
+        : notice('bad', t('noLeader', majority(members.length), members.length)),
       members.some(({figures}) => figures?.finalized === false) ? notice('warn', t('notFinalized')) : nothing,
       card(
         t('members'),
@@ -45,7 +49,7 @@ export function view() {
           certificateExpiry(members),
           mode === 'standalone' ? html`<p class="footnote">${t('standalone')}</p>` : nothing,
         ],
-        mode === 'cluster' && mayManage() ? button([icon('plus'), t('addMember')], add) : nothing,
+        mode === 'cluster' && administers() ? button([icon('plus'), t('addMember')], add) : nothing,
       ),
       members.length > 1 ? card(t('replication'), pairs(members)) : nothing,
       notificationTargets ? card(t('notifyTargets'), targetTable(notificationTargets)) : nothing,
@@ -59,7 +63,10 @@ export function view() {
             filters(serviceFilters()),
             service ? comparison(service) : nothing,
           ],
-          service && [button(t('again'), refresh), button(t('repair'), () => repair(service))],
+          service && [
+            button(t('again'), refresh),
+            writeButton('services', service, t('repair'), () => repair(service)),
+          ],
         ),
   ];
 }
@@ -80,14 +87,14 @@ function memberTable(members) {
             ? badge(figures.status === 'UP' ? 'good' : 'warn', term('status', figures.status))
             : badge('bad', t('silent')),
       },
-      {title: t('role'), cell: row => (row.leader ? t('leader') : row.figures ? t('follower') : nothing)},
+      {title: t('role'), cell: row => row.figures && t(row.leader ? 'leader' : 'follower')},
       {title: t('memberVersion'), cell: ({figures}) => figures?.version},
       {title: t('uptime'), cell: ({figures}) => uptime(figures?.startedMillis)},
       {title: t('instances'), kind: 'number', cell: ({figures}) => figures && count(figures.instances)},
       {title: t('connections'), kind: 'number', cell: ({figures}) => figures && count(figures.connections)},
       {title: t('subscriptions'), kind: 'number', cell: ({figures}) => figures && count(figures.subscriptions)},
       members.length > 1 &&
-        mayManage() && {
+        administers() && {
           title: t('actions'),
           kind: 'actions',
           cell: row => button(t('remove'), () => remove(row, members.length - 1)),
@@ -100,7 +107,7 @@ function memberTable(members) {
 /** @param {number} [startedMillis] */
 function uptime(startedMillis) {
   return startedMillis
-    ? html`<time title=${t('since', time(startedMillis))}>${duration(Date.now() - startedMillis)}</time>`
+    ? html`<time title=${t('since', time(startedMillis))}>${duration(serverNow() - startedMillis)}</time>`
     : nothing;
 }
 
@@ -169,7 +176,7 @@ function agreement(peer) {
 /** @param {Service} service */
 function comparison(service) {
   return loaded(
-    once('admin/core/cluster/distro/service/verify', service),
+    snapshot('admin/core/cluster/distro/service/verify', service),
     ({equal, differences, members}) => [
       equal ? notice('good', t('equal')) : notice('warn', t('unequal', differences)),
       table(members, [
@@ -184,17 +191,19 @@ function comparison(service) {
 /** @param {Service} service */
 function repair(service) {
   propose({
-    title: t('repair'),
+    title: () => t('repair'),
     subject: service.serviceName,
     need: permission('operate', service),
     effect: () => t('repairEffect'),
     calls: () => ({method: 'POST', path: 'admin/core/cluster/distro/service/repair', params: service}),
+    warning: ({data: {after}}) => (after.equal ? undefined : t('notRepaired', service.serviceName, after.differences)),
   });
 }
 
 function add() {
   propose({
-    title: t('addMember'),
+    title: () => t('addMember'),
+    subject: ({address}) => address,
     need: t('administrator'),
     fields: [{name: 'address', label: t('hostAndPort')}],
     effect: () => t('addMemberEffect'),
@@ -205,11 +214,11 @@ function add() {
 /** @param {Member} member @param {number} left */
 function remove({id, address}, left) {
   propose({
-    title: t('remove'),
+    title: () => t('remove'),
     subject: address,
     need: t('administrator'),
     dangerous: true,
-    effect: () => t('removeMemberEffect', left, Math.floor(left / 2) + 1),
+    effect: () => t('removeMemberEffect', left, majority(left)),
     calls: () => ({method: 'DELETE', path: PATH, params: {id}}),
   });
 }

@@ -2,26 +2,30 @@
 /** @import {Namespace} from '../types/entries.js' */
 /** @import {Field, Values} from '../action.js' */
 import {propose} from '../action.js';
+import {get} from '../api.js';
 import {html, nothing} from '../lit.js';
-import {once} from '../live.js';
-import {entryCount, pageOf} from '../parts/entries.js';
+import {polled, watch} from '../live.js';
+import {entryCount, pageOf, releasesIn} from '../parts/entries.js';
+import {removeRule} from '../parts/traffic.js';
+import {administers} from '../rights.js';
 import {chosenNamespace, here, link, route} from '../route.js';
-import {session} from '../session.js';
 import {count, t} from '../text.js';
 import {badge, button, card, filter, heading, icon, linkButton, loaded, notice, pager, table, textLink} from '../ui.js';
 
 const PATH = 'admin/core/namespace';
 
-const mayManage = () => !session.user || session.user.globalAdmin;
+const RULES_SHOWN = 5;
+
+const rows = () => polled(`${PATH}/visible`, {counts: true});
 
 export function view() {
   return [
     heading(
       t('namespaces'),
       t('namespaces.lead'),
-      mayManage() ? button([icon('plus'), t('namespaces.new')], () => create(), 'primary') : nothing,
+      administers() ? button([icon('plus'), t('namespaces.new')], () => create(), 'primary') : nothing,
     ),
-    loaded(once(`${PATH}/visible`, {counts: true}), list),
+    loaded(rows(), list),
   ];
 }
 
@@ -54,7 +58,7 @@ function list(all) {
           {title: t('namespaces.services'), kind: 'number', cell: counted('services', 'services')},
           {title: t('instances'), kind: 'number', cell: counted('instances', 'services')},
           {title: t('configurationTab.configuration'), kind: 'number', cell: counted('entries', 'configuration')},
-          mayManage() && {title: t('actions'), kind: 'actions', cell: actions},
+          administers() && {title: t('actions'), kind: 'actions', cell: actions},
         ],
         {key: row => row.namespaceId},
       ),
@@ -100,8 +104,8 @@ function create(unnamed) {
   /** @type {Field} */
   const id = {name: 'namespaceId', label: t('namespaces.id'), hint: t('namespaces.idHint'), optional: true};
   propose({
-    title: t(unnamed ? 'namespaces.giveName' : 'namespaces.create'),
-    subject: unnamed?.namespaceId,
+    title: () => t(unnamed ? 'namespaces.giveName' : 'namespaces.create'),
+    subject: values => unnamed?.namespaceId ?? values.name,
     need: t('administrator'),
     fields: unnamed ? [name, description] : [name, id, description],
     effect: () => t(unnamed ? 'namespaces.renameEffect' : 'namespaces.createEffect'),
@@ -110,40 +114,69 @@ function create(unnamed) {
 }
 
 /** @param {Namespace} row */
+const guard = ({namespaceId, name, description}) => ({
+  seen: [name, description],
+  async read() {
+    const {data, failure} = await get(PATH, {namespaceId});
+    if (failure?.kind === 'namespace-not-found') return {data: null};
+    return {data: data && [data.namespaceShowName, data.namespaceDesc ?? ''], failure};
+  },
+});
+
+/** @param {Namespace} row */
 function rename(row) {
   propose({
-    title: t('namespaces.rename'),
+    title: () => t('namespaces.rename'),
     subject: row.name,
     need: t('administrator'),
     fields: fields(row),
     effect: () => t('namespaces.renameEffect'),
     calls: values => write('PUT', {namespaceId: row.namespaceId, ...values}),
     undo: () => write('PUT', valuesOf(row)),
+    guard: guard(row),
   });
+}
+
+/** What the server would refuse a deletion for. @param {string} namespaceId */
+function obstacles(namespaceId) {
+  const {entries, instances} = rows().data?.find(each => each.namespaceId === namespaceId) ?? {};
+  const releases = releasesIn(namespaceId)?.totalCount;
+  const rules = watch('admin/ns/traffic/list', {namespaceId, pageSize: RULES_SHOWN});
+  /** @param {string} text @param {unknown} tool */
+  const obstacle = (text, tool) => notice('warn', [html`<span>${text}</span>`, tool]);
+  /** @param {string} screen */
+  const show = (screen, params = {}) => linkButton(t('show'), link(screen, {namespaceId, ...params}));
+  /** A rule may have no service that would lead to it. @param {import('../types/naming.js').TrafficRule} rule */
+  const ruleObstacle = rule =>
+    obstacle(
+      rule.serviceName ? t('namespaces.hasRule', rule.serviceName) : t('namespaces.hasDefaultRule'),
+      button(t('removeRule'), () => {
+        document.querySelector('dialog')?.close();
+        removeRule(rule);
+      }),
+    );
+  return [
+    entries && obstacle(t('namespaces.hasEntries', entryCount(entries)), show('configuration')),
+    releases && obstacle(t('namespaces.hasReleases', releases), show('configuration', {gray: true})),
+    instances && obstacle(t('namespaces.hasInstances', instances), show('services')),
+    ...(rules.data?.pageItems.map(ruleObstacle) ?? []),
+  ].filter(Boolean);
 }
 
 /** @param {Namespace} row */
 function remove(row) {
-  const {namespaceId, entries, instances} = row;
-  const inUse = Boolean(entries || instances);
-  /** @param {string} text @param {string} screen */
-  const obstacle = (text, screen) =>
-    notice('warn', [html`<span>${text}</span>`, linkButton(t('show'), link(screen, {namespaceId}))]);
+  const {namespaceId} = row;
+  const free = () => !obstacles(namespaceId).length;
   propose({
-    title: t('entries.delete'),
+    title: () => t('entries.delete'),
     subject: row.name,
     need: t('administrator'),
     dangerous: true,
-    effect: () => [
-      html`<p>${t(inUse ? 'namespaces.inUse' : 'namespaces.deleteEffect')}</p>`,
-      entries ? obstacle(t('namespaces.hasEntries', entryCount(entries)), 'configuration') : nothing,
-      instances ? obstacle(t('namespaces.hasInstances', instances), 'services') : nothing,
-    ],
-    ready: () => !inUse,
-    calls: () => (inUse ? [] : {method: 'DELETE', path: PATH, params: {namespaceId}}),
+    effect: () => [html`<p>${t(free() ? 'namespaces.deleteEffect' : 'namespaces.inUse')}</p>`, obstacles(namespaceId)],
+    ready: free,
+    calls: () => (free() ? {method: 'DELETE', path: PATH, params: {namespaceId}} : []),
     undo: () => write('POST', valuesOf(row)),
-    done() {
-      if (chosenNamespace() === namespaceId) location.replace(here({namespaceId: ''}));
-    },
+    guard: guard(row),
+    next: () => (chosenNamespace() === namespaceId ? here({namespaceId: ''}) : undefined),
   });
 }

@@ -19,6 +19,7 @@
  * @typedef {{rows: (Name & {keys?: {key: string, here?: string, there?: string}[], omitted: number})[],
  *   cursor?: string}} KeyComparison
  * @typedef {{
+ *   'admin/core/namespace': {namespaceShowName: string, namespaceDesc?: string},
  *   'admin/core/namespace/visible': Namespace[],
  *   'admin/cs/config/list': Page<Row>,
  *   'admin/cs/config/batches': Batch[],

@@ -55,6 +55,7 @@
  *   'admin/ns/drain/preview': {instances: number, services: number, emptiedCount: number, emptied: Service[]},
  *   'admin/ns/zone/list': Zone[],
  *   'admin/ns/traffic': {rule?: TrafficRule},
+ *   'admin/ns/traffic/list': Page<TrafficRule>,
  *   'admin/ns/traffic/status': TrafficStatus,
  *   'admin/ns/hold/list': Page<{held: number, endsInMillis: number}>,
  *   'admin/ns/override/list': Page<Override>,

@@ -149,5 +149,8 @@ export default {
     'Deletes the name and description. Permissions on the ID stay, and clients can still use it.',
   'namespaces.inUse': 'This namespace cannot be deleted while it is in use.',
   'namespaces.hasEntries': 'It holds {0}, which must be deleted first.',
+  'namespaces.hasReleases': 'Its gray releases ({0}) must be stopped first.',
+  'namespaces.hasRule': 'The traffic rule of {0} must be removed first.',
+  'namespaces.hasDefaultRule': 'Its default traffic rule must be removed first.',
   'namespaces.hasInstances': 'Its instances ({0}) must be deregistered first.',
 };

@@ -60,6 +60,7 @@ export default {
   'error.last-administrator': '{name} is the last local administrator. Give ROLE_ADMIN to another local user first.',
   'error.password': 'A password has 1 to 72 bytes. A Chinese character takes three.',
   'error.unsafe-password': 'Choose another password: neither "nacos" nor an API token.',
+  'error.role-exists': 'The role {role} exists already.',
   'error.no-role': 'There is no role {role}.',
   'error.fixed-role':
     'The role {role} cannot be deleted, because it is built in or named in registry.access.group-roles.',

@@ -142,5 +142,8 @@ export default {
   'namespaces.deleteEffect': '将删除其名称和描述。针对该 ID 的权限仍然保留，客户端也仍可使用该 ID。',
   'namespaces.inUse': '该命名空间仍在使用中，无法删除。',
   'namespaces.hasEntries': '其中还有 {0}，需要先删除。',
+  'namespaces.hasReleases': '其中还有 {0} 个灰度发布，需要先停止。',
+  'namespaces.hasRule': '{0} 还有流量规则，需要先移除。',
+  'namespaces.hasDefaultRule': '其中还有默认流量规则，需要先移除。',
   'namespaces.hasInstances': '其中还有 {0} 个实例，需要先注销。',
 };

@@ -56,6 +56,7 @@ export default {
   'error.last-administrator': '{name} 是最后一个本地管理员。请先为其他本地用户绑定 ROLE_ADMIN 角色。',
   'error.password': '密码长度须为 1 到 72 字节（一个汉字占 3 字节）。',
   'error.unsafe-password': '不能使用“nacos”或 API 令牌作为密码，请换一个。',
+  'error.role-exists': '角色 {role} 已存在。',
   'error.no-role': '角色 {role} 不存在。',
   'error.fixed-role': '角色 {role} 是内置角色或已在 registry.access.group-roles 中配置，不能删除。',
   'error.has-role': '用户 {name} 已绑定角色 {role}。',

@@ -53,6 +53,7 @@ public final class AccessPolicy {
     private final Consumer<? super RegistryEvent> audit;
     private final LongSupplier wallMillis;
     private final LongAdder refused = new LongAdder();
+    private final RecentDenials recent = new RecentDenials();
 
     /** Replaced as a whole when the accounts change. */
     private volatile RightsCache rightsCache = new RightsCache(
@@ -195,8 +196,7 @@ public final class AccessPolicy {
             }
             return new Decision(principal, null);
         }
-        // The audit log aggregates by the reason, and has a field for the resource.
-        Decision denial = deny(attempt, principal, why, rule.verb() == null ? "" : resource.toString());
+        Decision denial = deny(attempt, principal, why, rule, resource);
         if (why.equals(NOT_ALLOWED)) {
             RegistryException lack = lacks(principal, rule, resource.toString());
             return new Decision(principal, lack.getMessage(), Fault.of(lack));
@@ -223,15 +223,20 @@ public final class AccessPolicy {
 
     /** Counts and audits a denial. Public for those that no {@link Rule} expresses, such as of a cross-site call. */
     public Decision deny(Attempt attempt, Principal principal, String why) {
-        return deny(attempt, principal, why, "");
+        return deny(attempt, principal, why, Rule.ANY_USER, Resource.EVERYTHING);
     }
 
-    private Decision deny(Attempt attempt, Principal principal, String why, String resource) {
+    private Decision deny(Attempt attempt, Principal principal, String why, Rule rule, Resource resource) {
         refused.increment();
+        String address = attempt.credentials().address();
+        recent.add(DenialReport.Line.of(
+                principal, address, rule, resource, why, attempt.origin().application(), nowMillis()));
         String claimed = attempt.credentials().user();
         String user = principal.isKnown() ? principal.label() : claimed == null ? null : ApiTokens.masked(claimed);
-        audit.accept(new RegistryEvent.Refused(
-                attempt.origin().as(user), attempt.action(), attempt.service(), why, resource));
+        // The audit log aggregates by the reason, and has a field for the resource.
+        String needed = rule.verb() == null ? "" : resource.toString();
+        audit.accept(
+                new RegistryEvent.Refused(attempt.origin().as(user), attempt.action(), attempt.service(), why, needed));
         return new Decision(principal, why);
     }
 
@@ -245,6 +250,11 @@ public final class AccessPolicy {
         } else if (code == ErrorCode.OVERLOADED) {
             deny(attempt, Principal.ANONYMOUS, "too many logins in progress");
         }
+    }
+
+    /** Returns the latest denied calls of each caller. */
+    public List<DenialReport.Line> recentDenials() {
+        return recent.lines();
     }
 
     /** Returns the number of denied calls. */

@@ -82,6 +82,30 @@ public final class DenialReport {
             long lastMillis,
             @Nullable String application) {
 
+        /** Describes one call. What a read-only token is denied, its user may well be allowed. */
+        static Line of(
+                Principal caller,
+                String address,
+                Rule rule,
+                Resource resource,
+                String why,
+                @Nullable String application,
+                long millis) {
+            return new Line(
+                    caller.isReadOnly() ? caller.label() : caller.name(),
+                    address,
+                    rule,
+                    truncate(resource),
+                    withoutWaitTime(why),
+                    1,
+                    millis,
+                    caller.isKnown() ? null : application);
+        }
+
+        Line plus(long calls) {
+            return new Line(user, address, rule, resource, why, count + calls, lastMillis, application);
+        }
+
         public boolean namesCaller() {
             return !user.isEmpty() || application != null;
         }
@@ -100,14 +124,8 @@ public final class DenialReport {
     public void add(
             Principal caller, String address, Rule rule, Resource resource, String why, @Nullable String application) {
         all.increment();
-        // What a read-only token is denied, its user may well be allowed.
-        Denial denial = new Denial(
-                caller.isReadOnly() ? caller.label() : caller.name(),
-                address,
-                rule,
-                truncate(resource),
-                withoutWaitTime(why),
-                caller.isKnown() ? null : application);
+        Line line = Line.of(caller, address, rule, resource, why, application, 0);
+        Denial denial = new Denial(line.user(), address, rule, line.resource(), line.why(), line.application());
         if (caller.isKnown()) {
             count(entries, denial, denial);
         } else {

@@ -1,6 +1,5 @@
 package io.registry.server.console;
 
-import io.registry.distro.port.DistroClock;
 import io.registry.server.auth.AccessConfig;
 import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.DenialReport;
@@ -13,12 +12,15 @@ import io.registry.server.diagnostics.CallerNames;
 import io.registry.server.http.Access;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Operation;
+import io.registry.server.http.Param;
 import io.registry.server.http.ParamGroup;
 import io.registry.server.http.RecordJson;
 import io.registry.server.http.Response;
 import io.registry.server.http.Routes;
 import io.registry.server.http.SearchTerms;
 import io.registry.server.http.Watch;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -30,10 +32,17 @@ import org.jspecify.annotations.Nullable;
 
 /** The access mode, the caller's permissions, and the access reports of all members as one list. */
 final class AccessRoutes {
-    private record Denial(String user, String address, String action, String resource, String reason) {
+    /** {@code denied} is true if the call was really denied, and null if it was only reported. */
+    private record Denial(
+            String user,
+            String address,
+            String action,
+            String resource,
+            String reason,
+            @Nullable Boolean denied) {
         /** A caller without a login has one row, whatever it last asked of each member. */
         Denial key() {
-            return user.isEmpty() ? new Denial("", address, "", "", "") : this;
+            return user.isEmpty() ? new Denial("", address, "", "", "", denied) : this;
         }
     }
 
@@ -65,7 +74,8 @@ final class AccessRoutes {
         }
     }
 
-    private record Part(List<Row> rows) {}
+    /** {@code denied} is null from a member of 1.7.0. */
+    private record Part(List<Row> rows, @Nullable List<Row> denied) {}
 
     /**
      * In report mode the console logs in too, or its own calls would fill the report.
@@ -89,39 +99,39 @@ final class AccessRoutes {
             Comparator.comparingLong(Row::lastMillis));
 
     private static final ParamGroup<ListQuery> LISTING = ListQuery.params(COLUMNS);
+    private static final Param.Given<Boolean> DENIED = Param.bool(
+                    "denied", "Adds the latest calls of each caller that were really denied.")
+            .orElse(false);
 
     private final AccessPolicy policy;
     private final AccessConfig config;
-    private final DistroClock clock;
     private final Function<SearchTerms, ClusterCalls.Results<Part>> parts;
 
-    AccessRoutes(
-            AccessPolicy policy,
-            AccessConfig config,
-            DenialReport report,
-            Core core,
-            ClusterCalls cluster,
-            DistroClock clock) {
-        this.clock = clock;
+    AccessRoutes(AccessPolicy policy, AccessConfig config, DenialReport report, Core core, ClusterCalls cluster) {
         this.policy = policy;
         this.config = config;
-        parts = cluster.define("denials", SearchTerms.class, Part.class, search -> local(report.lines(), core, search));
+        parts = cluster.define(
+                "denials",
+                SearchTerms.class,
+                Part.class,
+                search -> new Part(
+                        local(report.lines(), null, core, search), local(policy.recentDenials(), true, core, search)));
     }
 
-    private Part local(List<DenialReport.Line> lines, Core core, SearchTerms search) {
+    private List<Row> local(List<DenialReport.Line> lines, @Nullable Boolean denied, Core core, SearchTerms search) {
         if (lines.isEmpty()) {
-            return new Part(List.of());
+            return List.of();
         }
         CallerNames names = CallerNames.declaredOrInferred(core);
-        return new Part(lines.stream()
-                .map(line -> row(line, names))
+        return lines.stream()
+                .map(line -> row(line, denied, names))
                 .filter(row -> search.match(
                         row.denial().user(),
                         row.denial().address(),
                         row.denial().resource(),
                         Objects.requireNonNullElse(row.application(), ""),
                         Objects.requireNonNullElse(row.applicationAtAddress(), "")))
-                .toList());
+                .toList();
     }
 
     void addTo(Routes routes) {
@@ -145,7 +155,7 @@ final class AccessRoutes {
                 config.operators() == config.clients()
                         ? null
                         : config.operators().name().toLowerCase(Locale.ROOT),
-                clock.wallMillis());
+                policy.nowMillis());
     }
 
     private Operation grantsOperation() {
@@ -155,15 +165,17 @@ final class AccessRoutes {
                 .returns(Grant[].class);
     }
 
-    private Row row(DenialReport.Line line, CallerNames names) {
+    private Row row(DenialReport.Line line, @Nullable Boolean denied, CallerNames names) {
         Account account = policy.accounts().user(line.user());
         Denial denial = new Denial(
-                line.user(), line.address(), line.action(), line.resource().toString(), line.why());
+                line.user(), line.address(), line.action(), line.resource().toString(), line.why(), denied);
         return new Row(
                 denial,
                 line.count(),
                 line.lastMillis(),
-                account != null && policy.allows(Principal.user(line.user()), line.rule(), line.resource()),
+                account != null
+                        && line.why().equals(AccessPolicy.NOT_ALLOWED)
+                        && policy.allows(Principal.user(line.user()), line.rule(), line.resource()),
                 account == null ? List.of() : account.allRoles(),
                 line.application(),
                 line.namesCaller() ? null : names.at(line.address()));
@@ -173,19 +185,35 @@ final class AccessRoutes {
         return Operation.of(
                         "Lists the access reports of all members, with the permissions that are lacking.",
                         this::denials)
-                .params(LISTING)
+                .params(LISTING, DENIED)
                 .returns(Page.class, Row.class);
     }
 
     private Response denials(HttpCall call) {
         ListQuery listing = call.params().get(LISTING);
-        Comparator<Row> order = listing.order(COLUMNS, OPEN_FIRST);
+        boolean denied = call.params().get(DENIED);
         ClusterCalls.Results<Part> results = parts.apply(listing.search());
         Map<Denial, Row> rows = new HashMap<>();
-        results.byMember()
-                .values()
-                .forEach(part ->
-                        part.rows().forEach(row -> rows.merge(row.denial().key(), row, Row::plus)));
+        for (Part part : results.byMember().values()) {
+            List<Row> all = new ArrayList<>(part.rows());
+            if (denied && part.denied() != null) {
+                all.addAll(part.denied());
+            }
+            all.forEach(row -> rows.merge(row.denial().key(), row, Row::plus));
+        }
+        Comparator<Row> order = listing.order(COLUMNS, inTurns(rows.values()));
         return RecordJson.success(listing.page(rows.values(), order, rows.size()), results.unreachable());
+    }
+
+    /** The users take turns, so that one with many rows does not fill the first page. */
+    private static Comparator<Row> inTurns(Collection<Row> rows) {
+        Map<String, Integer> counts = new HashMap<>();
+        Map<Row, Integer> turns = new HashMap<>();
+        rows.stream()
+                .sorted(OPEN_FIRST)
+                .forEachOrdered(row -> turns.put(row, counts.merge(row.denial().user(), 1, Integer::sum)));
+        return Comparator.comparing(Row::granted)
+                .thenComparing(row -> turns.getOrDefault(row, 0))
+                .thenComparing(OPEN_FIRST);
     }
 }

@@ -99,7 +99,7 @@ public final class ConsoleFeature implements Feature {
         new CheckRoutes(core.local().store(), sources.checks(), cluster).addTo(routes);
         new HistoryRoutes(node.audit(), services, core.clientCatalog(), node.policy(), cluster).addTo(routes);
         new SummaryRoutes(core, node.members().membership(), sources, node.policy(), cluster).addTo(routes);
-        new AccessRoutes(node.policy(), sources.access(), sources.denials(), core, cluster, node.clock()).addTo(routes);
+        new AccessRoutes(node.policy(), sources.access(), sources.denials(), core, cluster).addTo(routes);
         ListenerRoutes listeners = new ListenerRoutes(core, sources.polls(), cluster, node.policy());
         listeners.addTo(routes);
         new ListenerBatchRoutes(core, listeners, cluster, node.policy()).addTo(routes);

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,6 +35,7 @@ final class GroupMembership implements Membership {
     private final ReentrantLock lock = new ReentrantLock();
     private volatile KnownMembers known;
     private volatile @Nullable NodeId leader;
+    private volatile BooleanSupplier stillLeads = () -> false;
 
     GroupMembership(RaftConfig config, RegistryLoop loop) throws IOException {
         this.self = config.self().id();
@@ -117,7 +119,9 @@ final class GroupMembership implements Membership {
         }
     }
 
-    void leads(NodeId member) {
+    /** Ratis reports each new leader, but not the loss of one. {@code still} must not block. */
+    void leads(NodeId member, BooleanSupplier still) {
+        stillLeads = still;
         leader = member;
     }
 
@@ -143,7 +147,7 @@ final class GroupMembership implements Membership {
 
     @Override
     public Optional<NodeId> leader() {
-        return Optional.ofNullable(leader);
+        return Optional.ofNullable(leader).filter(last -> stillLeads.getAsBoolean());
     }
 
     @Override

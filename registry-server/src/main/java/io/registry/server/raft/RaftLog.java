@@ -472,7 +472,7 @@ public final class RaftLog implements PersistentLog {
         @Override
         public void leader(String id) {
             NodeId leader = new NodeId(id);
-            membership.leads(leader);
+            membership.leads(leader, RaftLog.this::hasLeader);
             leaderChanges.increment();
             if (group != null) {
                 LOG.info(
@@ -769,9 +769,13 @@ public final class RaftLog implements PersistentLog {
         if (group == null) {
             return membership.leader().isPresent();
         }
-        // Ratis reports each new leader, but not that one has stepped down.
         RaftMember member = openMember();
         return member != null && member.leadsMajority();
+    }
+
+    private boolean hasLeader() {
+        RaftMember member = openMember();
+        return group == null || (member != null && member.hasLeader());
     }
 
     /** Returns how often this node has learned of a newly elected leader, including the first. */

@@ -324,6 +324,16 @@ final class RaftMember implements AutoCloseable {
         return server.getDivision(group).getInfo().isLeader();
     }
 
+    /** Returns whether this member follows a leader, or leads a majority. Does not block. */
+    boolean hasLeader() {
+        try {
+            RaftPeerId leader = server.getDivision(group).getInfo().getLeaderId();
+            return leader != null && (!leader.equals(server.getId()) || leadsMajority());
+        } catch (IOException noDivision) {
+            return false;
+        }
+    }
+
     /** As {@link #leads}, but false once this member refuses writes for lack of a majority. Does not block. */
     boolean leadsMajority() {
         try {

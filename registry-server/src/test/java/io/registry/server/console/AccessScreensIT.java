@@ -50,9 +50,9 @@ class AccessScreensIT extends BrowserSuite {
             tab.go("access?tab=users").seesRow("ldap/mei", "LDAP");
             page.locator("main .primary").click();
             page.locator("dialog input").first().fill("olga");
-            page.locator("dialog [type=password]").fill("1");
+            page.locator("dialog [type=password]").all().forEach(field -> field.fill("1"));
             assertThat(page.locator("dialog input:invalid")).hasCount(1);
-            page.locator("dialog [type=password]").fill("long-enough");
+            page.locator("dialog [type=password]").all().forEach(field -> field.fill("long-enough"));
             tab.confirm().row("olga").waitFor();
             check(tab, language + "-users");
 

@@ -373,7 +373,7 @@ class ConsoleIT extends BrowserSuite {
                 .seesRow("billing", "Change password")
                 .click("Create");
         tab.page().locator("dialog input:focus").fill("newcomer");
-        tab.page().locator("dialog [type=password]").fill("not-shown");
+        tab.page().locator("dialog [type=password]").all().forEach(field -> field.fill("not-shown"));
         tab.page().keyboard().press("Escape");
         tab.sees("Discard what you typed?").click("Keep editing");
         tab.sees("password=PASSWORD").confirm().seesRow("newcomer", "Remove");

@@ -27,11 +27,10 @@ import io.registry.server.auth.LoginSource.RefusedException;
 import io.registry.server.auth.PasswordMemory;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.CutProxy;
+import io.registry.server.testkit.OpenLdap;
 import io.registry.server.testkit.Ports;
-import io.registry.server.testkit.Program;
 import io.registry.server.testkit.TestCertificates;
 import io.registry.server.testkit.TestDirectory;
-import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -368,7 +367,7 @@ class DirectoryTest {
         int secure = Ports.free();
         List<String> named = List.of(url(plain), "ldaps://127.0.0.1:" + secure);
         List<String> unnamed = List.of("ldap://127.0.0.2:" + plain, "ldaps://127.0.0.2:" + secure);
-        Process slapd = slapd(files, String.join(" ", named) + " " + String.join(" ", unnamed));
+        Process slapd = OpenLdap.start(files, String.join(" ", named) + " " + String.join(" ", unnamed), certificate);
         try {
             Await.until(
                     "slapd listens",
@@ -399,60 +398,5 @@ class DirectoryTest {
         } finally {
             slapd.destroyForcibly().waitFor();
         }
-    }
-
-    /** Starts Debian's slapd. It takes a DN without a password for an anonymous bind, as Active Directory does. */
-    private static Process slapd(Path files, String urls) throws IOException {
-        Program slapd = Program.assume("slapd");
-        Path config = Files.writeString(files.resolve("slapd.conf"), """
-                include /etc/ldap/schema/core.schema
-                include /etc/ldap/schema/cosine.schema
-                include /etc/ldap/schema/nis.schema
-                allow bind_anon_dn
-                TLSCertificateFile %s
-                TLSCertificateKeyFile %s
-                database ldif
-                directory %s
-                suffix %s
-                rootdn %s
-                rootpw %s
-                access to * by anonymous auth
-                """.formatted(
-                        certificate.certificate(),
-                        certificate.key(),
-                        Files.createDirectory(files.resolve("data")),
-                        BASE,
-                        TestDirectory.READER,
-                        TestDirectory.READER_PASSWORD));
-        Path entries = Files.writeString(files.resolve("entries.ldif"), """
-                dn: dc=example,dc=org
-                objectClass: domain
-
-                dn: ou=people,dc=example,dc=org
-                objectClass: organizationalUnit
-
-                dn: uid=alice,ou=people,dc=example,dc=org
-                objectClass: account
-                objectClass: simpleSecurityObject
-                userPassword: %s
-
-                dn: cn=dev,dc=example,dc=org
-                objectClass: groupOfNames
-                member: uid=alice,ou=people,dc=example,dc=org
-
-                dn: cn=ops,dc=example,dc=org
-                objectClass: groupOfUniqueNames
-                uniqueMember: uid=alice,ou=people,dc=example,dc=org
-
-                dn: cn=unix,dc=example,dc=org
-                objectClass: posixGroup
-                gidNumber: 100
-                memberUid: alice
-                """.formatted(password("alice")));
-        assertThat(slapd.output("-Tadd", "-f", config.toString(), "-l", entries.toString()))
-                .isBlank();
-        return slapd.with("-d", "none", "-f", config.toString(), "-h", urls)
-                .redirectOutput(files.resolve("slapd.log").toFile())
-                .start();
     }
 }

@@ -12,7 +12,6 @@ import io.registry.server.core.persistent.AdminCommand;
 import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentStore;
-import io.registry.server.core.persistent.TrafficCommand;
 import io.registry.server.core.service.ServiceManager;
 import java.util.Collection;
 import java.util.List;
@@ -164,9 +163,9 @@ public final class NamespaceOperator {
     }
 
     /**
-     * Deletes a namespace with its traffic rules. A concurrent write into it is kept, and makes it {@link #unnamed}.
+     * Deletes a namespace. A concurrent instance or entry in it is kept, and makes it {@link #unnamed}.
      *
-     * @throws RegistryException {@code NAMESPACE_IN_USE} if it has instances or entries, or is the default one
+     * @throws RegistryException {@code NAMESPACE_IN_USE} if it has instances, entries or traffic rules, or is the default one
      */
     public CompletionStage<@Nullable Void> delete(String id) {
         if (id.equals(ServiceKey.DEFAULT_NAMESPACE)) {
@@ -180,19 +179,10 @@ public final class NamespaceOperator {
         checkNone(id, instances(id, any -> true), "instance", "instances");
         checkNone(id, id.isEmpty() ? 0 : entries(id).size(), "configuration entry", "configuration entries");
         checkNone(id, id.isEmpty() ? 0 : store.state().gray().within(id).size(), "gray release", "gray releases");
+        checkNone(id, id.isEmpty() ? 0 : store.state().traffic().rulesOf(id).size(), "traffic rule", "traffic rules");
         return find(id) == null
-                ? removeRules(id)
+                ? CompletableFuture.completedFuture(null)
                 : log.propose(new AdminCommand.RemoveNamespace(id)).thenAccept(result -> {});
-    }
-
-    /** {@link AdminCommand.RemoveNamespace} does this only for a namespace that was created. */
-    private CompletionStage<@Nullable Void> removeRules(String id) {
-        CompletionStage<@Nullable Void> all = CompletableFuture.completedFuture(null);
-        for (ServiceKey scope : store.state().traffic().rulesOf(id).keySet()) {
-            all = all.thenCompose(done -> log.propose(new TrafficCommand.RemoveTrafficRule(scope)))
-                    .thenAccept(result -> {});
-        }
-        return all;
     }
 
     private static void checkNone(String id, int count, String one, String many) {

@@ -36,7 +36,7 @@ public interface Membership {
      */
     List<ClusterMember> members();
 
-    /** Returns the last known Raft leader. */
+    /** Returns the Raft leader; empty once this member has lost it. */
     Optional<NodeId> leader();
 
     /** Adds a permanent listener, which must not block. It receives later changes only, not the current members. */

@@ -35,6 +35,7 @@ public enum Fault {
     LAST_ADMINISTRATOR("name"),
     PASSWORD,
     UNSAFE_PASSWORD,
+    ROLE_EXISTS("role"),
     NO_ROLE("role"),
     FIXED_ROLE("role"),
     HAS_ROLE("name", "role"),

@@ -2,6 +2,7 @@ package io.registry.server.core.service;
 
 import static io.registry.server.core.CoreFixture.instance;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
@@ -321,18 +322,23 @@ class NearbyTest extends TrafficFixture {
     }
 
     @Test
-    void rulesEndWithTheirServiceOrNamespaceButOutliveTheInstances() {
+    void rulesEndWithTheirServiceButOutliveTheInstancesAndKeepTheirNamespace() {
         ServiceKey stock = new ServiceKey("dev", "shop", "stock");
         core.operators.namespaces().create(new Namespace("dev", "dev", ""));
         List.of(orders, stock, Traffic.defaultOf("dev"), Traffic.defaultOf("dev2"))
                 .forEach(scope -> traffic.putRule(scope, NEARBY));
         register("10.1.0.", 1).forEach(this::deregister);
 
-        core.operators.namespaces().delete("dev");
-        assertThat(core.discovery.traffic().rules()).containsOnlyKeys(orders, Traffic.defaultOf("dev2"));
+        assertThatThrownBy(() -> core.operators
+                        .namespaces()
+                        .delete("dev")
+                        .toCompletableFuture()
+                        .join())
+                .hasMessageContaining("namespace dev has 2 traffic rules");
 
         core.operators.services().delete(orders);
-        assertThat(core.discovery.traffic().rules()).containsOnlyKeys(Traffic.defaultOf("dev2"));
+        assertThat(core.discovery.traffic().rules())
+                .containsOnlyKeys(stock, Traffic.defaultOf("dev"), Traffic.defaultOf("dev2"));
     }
 
     private static String edits(Push.Change push) {

@@ -164,7 +164,7 @@ public final class NamespaceRoutes {
     }
 
     private Operation deleteV1Operation() {
-        return Operation.of("Deletes a namespace that has no instances and no entries.", this::deleteV1)
+        return Operation.of("Deletes a namespace that has no instances, entries or traffic rules.", this::deleteV1)
                 .params(V1_ID)
                 .returnsBare(Boolean.class);
     }
@@ -216,7 +216,7 @@ public final class NamespaceRoutes {
     }
 
     private Operation deleteOperation() {
-        return Operation.of("Deletes a namespace that has no instances and no entries.", this::delete)
+        return Operation.of("Deletes a namespace that has no instances, entries or traffic rules.", this::delete)
                 .params(ID_ARGUMENT)
                 .returns(Boolean.class);
     }

@@ -38,6 +38,8 @@ final class RightsRoutes {
             RequiredParams.of(Param.text("source", "Only ldap: at a provider, users may be able to choose their names.")
                     .where("ldap"::equals, "ldap"));
     private static final Param.Given<String> ROLE = RequiredParams.of(Param.text("role", "The role."));
+    private static final Param.Given<Boolean> ONLY_NEW =
+            Param.bool("onlyNew", "Fails if the role exists.").orElse(false);
     private static final Param<String> OF_ROLE = Param.text("role", "Only users with this role.");
     private static final Param.Given<String> PART =
             Param.text("search", "Only names that contain this.").orElse("");
@@ -149,12 +151,13 @@ final class RightsRoutes {
 
     private Operation defineOperation() {
         return Operation.of("Creates a role if necessary, and lets it outlive its users.", this::define)
-                .params(ROLE)
+                .params(ROLE, ONLY_NEW)
                 .returns(String.class);
     }
 
     private Response define(HttpCall call) {
-        call.await(accounts.defineRole(call.params().get(ROLE)));
+        String role = call.params().get(ROLE);
+        call.await(call.params().get(ONLY_NEW) ? accounts.createRole(role) : accounts.defineRole(role));
         return RecordJson.success("define role ok!");
     }
 

@@ -73,7 +73,7 @@ final class AdminCases {
                         t -> t.given("PUT", rule + SERVICE)
                                 .given("PUT", rule + "namespaceId=$$")
                                 .write("namespaceId=$$")
-                                .removes(rules, "warmUpSeconds"))
+                                .isDeclined(rules))
                 .on("absent", t -> t.write("namespaceId=$$").leaves(detail + "$$"));
     }
 
