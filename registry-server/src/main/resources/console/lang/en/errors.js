@@ -84,6 +84,8 @@ export default {
   'error.maybe-written':
     'The cluster has not confirmed the change in time, but may still make it. Check before you try again.',
   'error.member-busy': 'Another member is being added or removed. Try again afterwards.',
+  'error.caller-busy': 'Too many requests of your user at your address are in progress. Try again in a moment.',
+  'error.scans-busy': 'Searches and large lists of other callers are in progress. Try again in a moment.',
   'error.member-address': 'The address of a member is its host and HTTP port, such as 10.0.0.4:8848.',
   'error.member-exists': '{address} is a member already.',
   'error.members-full': 'A cluster has at most {max} members.',

@@ -76,6 +76,8 @@ export default {
   'error.not-written': '未保存：多数节点没有响应，集群当前没有 Leader。请恢复这些节点后重试。',
   'error.maybe-written': '集群未能及时确认该变更，但它仍可能生效。请先确认结果，再决定是否重试。',
   'error.member-busy': '正在添加或移除另一个节点，请稍后重试。',
+  'error.caller-busy': '当前用户在此地址上同时进行的请求过多，请稍后重试。',
+  'error.scans-busy': '其他调用方的搜索或大列表请求正在进行，请稍后重试。',
   'error.member-address': '节点地址应为主机加 HTTP 端口，例如 10.0.0.4:8848。',
   'error.member-exists': '{address} 已经是集群节点。',
   'error.members-full': '一个集群最多有 {max} 个节点。',

@@ -8,6 +8,7 @@ import io.registry.server.diagnostics.Shortages.Resource;
 import io.registry.server.grpc.GrpcConfig;
 import io.registry.server.grpc.GrpcCounters;
 import io.registry.server.health.CheckResolver;
+import io.registry.server.http.Permits;
 import io.registry.server.http.servlet.BodyBudget;
 import io.registry.server.http.servlet.HttpCapacity;
 import io.registry.server.http.servlet.HttpConnections;
@@ -59,11 +60,18 @@ final class NodeCapacity {
         HttpCounters counters = new HttpCounters();
         httpLimits = heap.http(
                 properties.limits().httpConnections(), properties.tls().http());
+        HttpConnections connections = new HttpConnections(httpLimits, counters, clock::nanos);
         http = new HttpCapacity(
-                new HttpConnections(httpLimits, counters, clock::nanos),
+                connections,
                 counters,
                 new ReservedPaths(uris(RESERVED_PATHS), uris(DIAGNOSIS_PATHS)),
-                threads.httpReserve());
+                threads.httpReserve(),
+                new Permits(
+                        heap.scans(),
+                        httpLimits.bytes() / 2,
+                        connections::isMostlyHeld,
+                        base.heldBack(),
+                        clock::nanos));
         bodies = new BodyBudget(properties.limits().httpBodyBytes(), heap.httpBodies(), counters.buffers);
         checkResolver = new CheckResolver(
                 threads.pool("registry-check-names", 8),

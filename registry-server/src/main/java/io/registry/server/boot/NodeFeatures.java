@@ -157,6 +157,7 @@ record NodeFeatures(Features all, SdkServer grpc, Rebalancer rebalancer) {
                         shown,
                         info.address(),
                         auth.http(),
+                        capacity.http.permits(),
                         capacity.httpLimits.streams(),
                         capacity.http.counters().streams));
         return new NodeFeatures(all, sdk.server(), cluster.rebalancer());

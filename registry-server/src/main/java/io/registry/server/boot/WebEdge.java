@@ -190,8 +190,8 @@ class WebEdge {
     /** Authorizes the actuator's endpoints. */
     @Bean
     FilterRegistrationBean<ActuatorGuard> actuatorGuard(RegistryNode node) {
-        FilterRegistrationBean<ActuatorGuard> registration =
-                new FilterRegistrationBean<>(new ActuatorGuard(node.web().auth()));
+        FilterRegistrationBean<ActuatorGuard> registration = new FilterRegistrationBean<>(
+                new ActuatorGuard(node.web().auth(), node.web().capacity().permits()));
         registration.addServletNames("dispatcherServlet");
         return registration;
     }

@@ -1,4 +1,4 @@
-/** Bounds blocking work on the callers' threads. Not for the event loop. */
+/** Bounds the work that callers have in progress. Not for the event loop. */
 @NullMarked
 package io.registry.server.concurrent;
 

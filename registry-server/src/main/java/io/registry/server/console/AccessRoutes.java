@@ -10,6 +10,7 @@ import io.registry.server.core.model.account.Account;
 import io.registry.server.core.query.Page;
 import io.registry.server.diagnostics.CallerNames;
 import io.registry.server.http.Access;
+import io.registry.server.http.Cost;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Operation;
 import io.registry.server.http.Param;
@@ -138,9 +139,9 @@ final class AccessRoutes {
         routes.under("/v3/admin/core/access", Access.OPEN)
                 .get("/mode", modeOperation())
                 .with(Access.ANY_USER)
-                .get("/grants", grantsOperation())
+                .get("/grants", grantsOperation().costing(Cost.URGENT_SCAN))
                 .with(Access.ADMINISTER)
-                .get("/denials", denialsOperation(), Watch.ACROSS_MEMBERS);
+                .get("/denials", denialsOperation().costing(Cost.SCAN_ACROSS_MEMBERS), Watch.ACROSS_MEMBERS);
     }
 
     private Operation modeOperation() {

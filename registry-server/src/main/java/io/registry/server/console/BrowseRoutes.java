@@ -18,6 +18,7 @@ import io.registry.server.core.service.Selection;
 import io.registry.server.core.service.ServiceManager;
 import io.registry.server.core.service.ServiceView;
 import io.registry.server.http.Access;
+import io.registry.server.http.Cost;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Operation;
 import io.registry.server.http.PageParams;
@@ -155,20 +156,20 @@ final class BrowseRoutes {
 
     void addTo(Routes routes) {
         routes.under("/v3/admin/ns", Access.ANY_USER)
-                .get("/catalog", catalogOperation(routes), Watch.LOCAL)
-                .get("/catalog/applications", applicationsOperation(routes), Watch.LOCAL)
-                .get("/search", searchOperation(routes))
+                .get("/catalog", catalogOperation(), Watch.LOCAL)
+                .get("/catalog/applications", applicationsOperation(), Watch.LOCAL)
+                .get("/search", searchOperation())
                 .with(Access.inspect(Subject.SERVICE))
                 .get("/catalog/service", serviceOperation(), Watch.LOCAL)
                 .with(Access.inspect(Subject.ALL).orVisible())
-                .get("/hosts", hostsOperation(routes), Watch.LOCAL)
-                .get("/address", addressOperation(routes), Watch.ACROSS_MEMBERS)
+                .get("/hosts", hostsOperation(), Watch.LOCAL)
+                .get("/address", addressOperation(), Watch.ACROSS_MEMBERS)
                 .with(Access.inspect(Subject.SERVICE_OR_ALL))
-                .get("/consumers", consumersOperation(routes), Watch.ACROSS_MEMBERS);
+                .get("/consumers", consumersOperation(), Watch.ACROSS_MEMBERS);
     }
 
-    private Operation catalogOperation(Routes routes) {
-        return Operation.of("Lists the services that the user may see, with counts.", routes.limited(this::catalog))
+    private Operation catalogOperation() {
+        return Operation.of("Lists the services that the user may see, with counts.", this::catalog)
                 .params(NAMESPACE, APPLICATION, STATE, LISTING)
                 .returns(Page.class, ServiceRow.class);
     }
@@ -199,10 +200,10 @@ final class BrowseRoutes {
                         : listing.page(found.stream().map(row).toList(), order, found.size()));
     }
 
-    private Operation applicationsOperation(Routes routes) {
+    private Operation applicationsOperation() {
         return Operation.of(
                         "Lists the services that the user may see by application, if any of them is a Dubbo interface.",
-                        routes.limited(this::applications))
+                        this::applications)
                 .params(NAMESPACE, SearchTerms.PARAM, PAGING)
                 .returns(Grouped.class);
     }
@@ -235,8 +236,8 @@ final class BrowseRoutes {
                 .sorted();
     }
 
-    private Operation hostsOperation(Routes routes) {
-        return Operation.of("Lists the addresses that have instances, 50 at a time.", routes.limited(this::hosts))
+    private Operation hostsOperation() {
+        return Operation.of("Lists the addresses that have instances, 50 at a time.", this::hosts)
                 .params(SearchTerms.PARAM, AFTER, Access.VISIBLE)
                 .returns(Hosts.class);
     }
@@ -270,10 +271,10 @@ final class BrowseRoutes {
                 InstanceRows.page(instances.of(view.key()), params.get(InstanceRows.LISTING))));
     }
 
-    private Operation addressOperation(Routes routes) {
+    private Operation addressOperation() {
         return Operation.of(
-                        "Lists the instances of an address or client, and its first 50 subscriptions.",
-                        routes.limitedAcrossMembers(this::address))
+                        "Lists the instances of an address or client, and its first 50 subscriptions.", this::address)
+                .costing(Cost.SCAN_ACROSS_MEMBERS)
                 .params(IP, PORT, CLIENT, InstanceRows.LISTING, Access.VISIBLE)
                 .returns(AtAddress.class);
     }
@@ -304,10 +305,11 @@ final class BrowseRoutes {
         return RecordJson.success(new AtAddress(InstanceRows.page(rows, listing), first), subscriptions.unreachable());
     }
 
-    private Operation consumersOperation(Routes routes) {
+    private Operation consumersOperation() {
         return Operation.of(
                         "Lists the subscriptions on all members with their revisions, up to row 2,000.",
-                        routes.limitedAcrossMembers(this::consumers))
+                        this::consumers)
+                .costing(BrowseRoutes::costOfConsumers)
                 .params(
                         ServiceScope.PARAMS,
                         CONSUMER,
@@ -320,6 +322,17 @@ final class BrowseRoutes {
                         VERDICT,
                         Consumers.LISTING)
                 .returns(Consumers.Found.class);
+    }
+
+    /** The wait after a drain asks for a verdict. Many pods do so at once, each for the first rows of its address. */
+    private static Cost costOfConsumers(HttpCall call) {
+        Params params = call.params();
+        if (!params.get(VERDICT)) {
+            return Cost.SCAN_ACROSS_MEMBERS;
+        }
+        return params.sent(HELD_IP) != null && params.get(Consumers.LISTING).depth() <= ListQuery.FIRST.depth()
+                ? Cost.URGENT
+                : Cost.URGENT_SCAN;
     }
 
     private Response consumers(HttpCall call) {
@@ -375,10 +388,11 @@ final class BrowseRoutes {
         return null;
     }
 
-    private Operation searchOperation(Routes routes) {
+    private Operation searchOperation() {
         return Operation.of(
                         "Finds up to 8 each of services, addresses, applications, users and configuration entries.",
-                        routes.limitedAcrossMembers(this::search))
+                        this::search)
+                .costing(Cost.SCAN_ACROSS_MEMBERS)
                 .params(SEARCH)
                 .returns(Hits.class);
     }

@@ -5,6 +5,7 @@ import io.registry.api.error.RegistryException;
 import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.Principal;
 import io.registry.server.auth.Rule;
+import io.registry.server.core.event.Origin;
 import io.registry.server.http.Access;
 import io.registry.server.http.AccessGuard;
 import io.registry.server.http.AuthFilter;
@@ -13,6 +14,7 @@ import io.registry.server.http.NacosDialect;
 import io.registry.server.http.Operation;
 import io.registry.server.http.Param;
 import io.registry.server.http.Params;
+import io.registry.server.http.Permits;
 import io.registry.server.http.RejectedRequest;
 import io.registry.server.http.Response;
 import io.registry.server.http.ResultBody;
@@ -62,6 +64,9 @@ final class ChangeStreams {
     private static final long UNREAD_BYTES_MAX = 16L << 20;
     private static final byte[] NO_BODY = {};
 
+    /** All streams count as one caller, so that their few workers do not wait behind the other calls of a reader. */
+    private static final Origin STREAMS = Origin.of(Origin.Protocol.HTTP, "");
+
     /** Only a write reveals that the reader has gone. */
     private static final byte[] KEEP_ALIVE = {'\n'};
 
@@ -80,6 +85,7 @@ final class ChangeStreams {
             .orElse(0);
 
     private final AuthFilter auth;
+    private final Permits permits;
     private final ScheduledExecutorService threads;
     private final Executor slowChecks;
     private final LongSupplier nanos;
@@ -100,6 +106,7 @@ final class ChangeStreams {
     /** {@code threads} needs seven threads. Both executors must discard tasks after their shutdown. */
     ChangeStreams(
             AuthFilter auth,
+            Permits permits,
             ScheduledExecutorService threads,
             Executor slowChecks,
             LongSupplier nanos,
@@ -112,6 +119,7 @@ final class ChangeStreams {
         // A line that finds no memory is offered again, so it counts as no rejection.
         this.unreadLines = new ResponseBudget(UNREAD_BYTES_MAX, new LongAdder(), nanos);
         this.auth = auth;
+        this.permits = permits;
         this.threads = threads;
         this.slowChecks = slowChecks;
         this.nanos = nanos;
@@ -266,7 +274,11 @@ final class ChangeStreams {
                 return closed;
             }
             route.dialect().checkFormats(call);
-            Response response = route.handler().handle(call);
+            Response response;
+            try (Permits.Permit permit = permits.request(route.cost(call), STREAMS, 0)) {
+                permit.check();
+                response = route.handler().handle(call);
+            }
             if (response.length() > RESPONSE_BYTES_MAX) {
                 throw new RegistryException(
                         ErrorCode.OVER_LIMIT,

@@ -6,6 +6,7 @@ import io.registry.server.core.query.Page;
 import io.registry.server.diagnostics.CheckResults;
 import io.registry.server.http.Access;
 import io.registry.server.http.AddressSearch;
+import io.registry.server.http.Cost;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Operation;
 import io.registry.server.http.ParamGroup;
@@ -70,13 +71,14 @@ final class CheckRoutes {
 
     void addTo(Routes routes) {
         routes.under("/v3/admin/ns", Access.inspect(Subject.SERVICE))
-                .get("/checks", checksOperation(routes), Watch.ACROSS_MEMBERS);
+                .get("/checks", checksOperation(), Watch.ACROSS_MEMBERS);
     }
 
-    private Operation checksOperation(Routes routes) {
+    private Operation checksOperation() {
         return Operation.of(
                         "Lists a service's persistent instances with their latest health check, unhealthy ones first.",
-                        routes.limitedAcrossMembers(this::checks))
+                        this::checks)
+                .costing(Cost.SCAN_ACROSS_MEMBERS)
                 .params(ServiceNames.SERVICE, LISTING)
                 .returns(Checks.class);
     }

@@ -17,6 +17,7 @@ import io.registry.server.core.push.HttpSubscriptions;
 import io.registry.server.diagnostics.ApplicationNames;
 import io.registry.server.diagnostics.Providers;
 import io.registry.server.http.Access;
+import io.registry.server.http.Cost;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Operation;
 import io.registry.server.http.Param;
@@ -107,7 +108,8 @@ final class ClientVersionRoutes {
                         Operation.of(
                                         "Counts clients by application and version: those that register, subscribe or listen"
                                                 + " to something that you may read.",
-                                        routes.limitedAcrossMembers(this::list))
+                                        this::list)
+                                .costing(Cost.SCAN_ACROSS_MEMBERS)
                                 .params(NAMESPACE)
                                 .returns(ClientVersion[].class));
     }

@@ -16,6 +16,7 @@ import io.registry.server.feature.Feature;
 import io.registry.server.feature.NodeContext;
 import io.registry.server.http.AuthFilter;
 import io.registry.server.http.HttpCall;
+import io.registry.server.http.Permits;
 import io.registry.server.http.Routes;
 import io.registry.server.http.Subject;
 import io.registry.server.metrics.Meters;
@@ -71,13 +72,20 @@ public final class ConsoleFeature implements Feature {
      * @param rejected counts the streams beyond {@code streamsMax}
      */
     public ConsoleFeature(
-            NodeContext node, Sources sources, String address, AuthFilter auth, int streamsMax, LongAdder rejected) {
+            NodeContext node,
+            Sources sources,
+            String address,
+            AuthFilter auth,
+            Permits permits,
+            int streamsMax,
+            LongAdder rejected) {
         this.node = node;
         this.sources = sources;
         cluster = new ClusterCalls(node.members(), address);
         reconnects = new Reconnects(node.readiness(), node.core().local().clock());
         streams = new ChangeStreams(
                 auth,
+                permits,
                 node.threads().scheduler("registry-streams", 7),
                 node.threads().scheduler("registry-stream-checks", 4),
                 node.nanos(),

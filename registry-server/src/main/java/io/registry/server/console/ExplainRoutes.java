@@ -17,6 +17,7 @@ import io.registry.server.core.service.Subset;
 import io.registry.server.core.service.Viewer;
 import io.registry.server.core.service.ZoneFilter;
 import io.registry.server.http.Access;
+import io.registry.server.http.Cost;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Operation;
 import io.registry.server.http.Param;
@@ -137,13 +138,13 @@ final class ExplainRoutes {
         // Only the administrator may learn the permissions of others.
         Access access =
                 Access.inspect(Subject.SERVICE).except(call -> call.params().get(USER) != null, Rule.ADMINISTER);
-        routes.under("/v3/admin/ns", access).get("/explain", explainOperation(routes), Watch.ACROSS_MEMBERS);
+        routes.under("/v3/admin/ns", access).get("/explain", explainOperation(), Watch.ACROSS_MEMBERS);
     }
 
-    private Operation explainOperation(Routes routes) {
+    private Operation explainOperation() {
         return Operation.of(
-                        "Explains why a consumer is or is not shown an instance, or any of a service.",
-                        routes.limitedAcrossMembers(this::explain))
+                        "Explains why a consumer is or is not shown an instance, or any of a service.", this::explain)
+                .costing(Cost.SCAN_ACROSS_MEMBERS)
                 .params(ServiceNames.SERVICE, IP, PORT, CONSUMER, CLUSTERS, ZONE, USER)
                 .returns(Explanation.class);
     }

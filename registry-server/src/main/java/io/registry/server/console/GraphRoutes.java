@@ -12,6 +12,7 @@ import io.registry.server.core.service.ServiceManager;
 import io.registry.server.diagnostics.ApplicationNames;
 import io.registry.server.diagnostics.Providers;
 import io.registry.server.http.Access;
+import io.registry.server.http.Cost;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Operation;
 import io.registry.server.http.RecordJson;
@@ -124,13 +125,14 @@ final class GraphRoutes {
 
     void addTo(Routes routes) {
         routes.under("/v3/admin/ns", Access.inspect(Subject.SERVICE))
-                .get("/graph", graphOperation(routes), Watch.ACROSS_MEMBERS);
+                .get("/graph", graphOperation(), Watch.ACROSS_MEMBERS);
     }
 
-    private Operation graphOperation(Routes routes) {
+    private Operation graphOperation() {
         return Operation.of(
                         "Lists up to 100 each of a service's callers and callees, from the subscriptions on all members.",
-                        routes.limitedAcrossMembers(this::graph))
+                        this::graph)
+                .costing(Cost.SCAN_ACROSS_MEMBERS)
                 .params(ServiceNames.SERVICE)
                 .returns(Graph.class);
     }

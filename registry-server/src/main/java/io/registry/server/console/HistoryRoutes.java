@@ -12,6 +12,7 @@ import io.registry.server.core.service.ServiceManager;
 import io.registry.server.http.Access;
 import io.registry.server.http.AddressSearch;
 import io.registry.server.http.AuditParams;
+import io.registry.server.http.Cost;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Operation;
 import io.registry.server.http.PageParams;
@@ -114,15 +115,14 @@ final class HistoryRoutes {
                 .orVisible()
                 .except(call -> call.params().get(AUDIT), Rule.ADMINISTER);
         routes.under("/v3/admin/ns/history", access)
-                .get("", historyOperation(routes), Watch.ACROSS_MEMBERS)
+                .get("", historyOperation(), Watch.ACROSS_MEMBERS)
                 .with(Access.inspect(Subject.SERVICE))
-                .get("/service", pastOperation(routes));
+                .get("/service", pastOperation());
     }
 
-    private Operation historyOperation(Routes routes) {
-        return Operation.of(
-                        "Lists the audit logs of all members, merged, newest first.",
-                        routes.limitedAcrossMembers(this::history))
+    private Operation historyOperation() {
+        return Operation.of("Lists the audit logs of all members, merged, newest first.", this::history)
+                .costing(Cost.SCAN_ACROSS_MEMBERS)
                 .params(ServiceScope.PARAMS, IP, PORT, AuditParams.KIND, DETAIL, SearchTerms.PARAM, SYNONYMS)
                 .params(AuditParams.FROM, AuditParams.TO, AUDIT, FOLD, Access.VISIBLE, LIMIT, BEFORE)
                 .returns(History.class);
@@ -180,10 +180,10 @@ final class HistoryRoutes {
         return cursors;
     }
 
-    private Operation pastOperation(Routes routes) {
+    private Operation pastOperation() {
         return Operation.of(
                         "Lists the registrations of a service at a past time, without weights, overrides or drains.",
-                        routes.limited(this::past))
+                        this::past)
                 .params(ServiceNames.SERVICE, AT, LISTING)
                 .returns(Past.class);
     }

@@ -20,6 +20,7 @@ import io.registry.server.core.query.Page;
 import io.registry.server.core.query.Paging;
 import io.registry.server.http.Access;
 import io.registry.server.http.Audit;
+import io.registry.server.http.Cost;
 import io.registry.server.http.EntryName;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Operation;
@@ -99,7 +100,8 @@ final class ListenerBatchRoutes {
     void addTo(Routes routes) {
         Operation batch = Operation.of(
                         "Counts the listeners of up to 2,500 entries by state, and lists the worst of each.",
-                        routes.limitedAcrossMembers(this::batch))
+                        this::batch)
+                .costing(Cost.SCAN_ACROSS_MEMBERS)
                 .params(NAMESPACE, FAILING)
                 .body(EntryName[].class)
                 .returns(EntryListeners[].class);

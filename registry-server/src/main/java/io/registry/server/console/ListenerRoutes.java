@@ -20,6 +20,7 @@ import io.registry.server.core.push.ListenerState;
 import io.registry.server.core.query.Page;
 import io.registry.server.http.Access;
 import io.registry.server.http.AddressSearch;
+import io.registry.server.http.Cost;
 import io.registry.server.http.GrayParams;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Operation;
@@ -233,7 +234,7 @@ final class ListenerRoutes {
                 call.params().text("namespaceId", ""),
                 call.params().text("groupName", Resource.ALL),
                 call.params().text("dataId", Resource.ALL))));
-        routes.under("/v3/admin/cs/config", access).get("/listeners", listenersOperation(routes), Watch.ACROSS_MEMBERS);
+        routes.under("/v3/admin/cs/config", access).get("/listeners", listenersOperation(), Watch.ACROSS_MEMBERS);
     }
 
     ClusterCalls.Results<Part> ask(Query query) {
@@ -340,11 +341,12 @@ final class ListenerRoutes {
                 .values());
     }
 
-    private Operation listenersOperation(Routes routes) {
+    private Operation listenersOperation() {
         return Operation.of(
                         "Lists the listeners of an entry, up to row 2,000, and whether each has the newest text that is due to it."
                                 + " With grayName, only those that get that gray release; with a rule too, those that would get it.",
-                        routes.limitedAcrossMembers(this::listeners))
+                        this::listeners)
+                .costing(Cost.SCAN_ACROSS_MEMBERS)
                 .params(DATA_ID, GROUP, ServiceNames.NAMESPACE, GrayParams.RULE, CLAIMS, STATES, LISTING)
                 .returns(Listeners.class);
     }

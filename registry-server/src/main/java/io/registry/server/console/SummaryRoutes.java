@@ -13,6 +13,7 @@ import io.registry.server.core.service.ServiceManager;
 import io.registry.server.diagnostics.RecentChanges;
 import io.registry.server.diagnostics.TargetStatus;
 import io.registry.server.http.Access;
+import io.registry.server.http.Cost;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Operation;
 import io.registry.server.http.RecordJson;
@@ -105,9 +106,9 @@ final class SummaryRoutes {
 
     void addTo(Routes routes) {
         routes.under("/v3/admin", Access.inspect(Subject.ALL).orVisible())
-                .get("/core/state/summary", summaryOperation(), Watch.ACROSS_MEMBERS)
+                .get("/core/state/summary", summaryOperation().costing(Cost.SMALL), Watch.ACROSS_MEMBERS)
                 .with(Access.ANY_USER)
-                .get("/core/state/features", featuresOperation())
+                .get("/core/state/features", featuresOperation().costing(Cost.URGENT))
                 .with(Access.operate(Subject.SERVICE))
                 .delete("/ns/hold/everywhere", releaseEverywhereOperation());
     }

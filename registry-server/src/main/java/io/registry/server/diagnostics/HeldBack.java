@@ -22,7 +22,7 @@ public final class HeldBack implements ProblemSource {
 
     private static final Duration LONG = Duration.ofSeconds(10);
 
-    /** Longer than any call waits. After such a pause, the count begins anew. */
+    /** After such a pause, the count begins anew. */
     private static final Duration PAUSE = Duration.ofSeconds(6);
 
     private static final Duration REPORT_FOR = Duration.ofMinutes(1);
@@ -97,7 +97,8 @@ public final class HeldBack implements ProblemSource {
 
     private void note(Origin caller, Work work, long nanos, int refused) {
         Key key = new Key(caller.callerId(), work);
-        if (current.size() < CALLERS_MAX || current.containsKey(key)) {
+        // The member's own work has no address.
+        if (!caller.address().isEmpty() && (current.size() < CALLERS_MAX || current.containsKey(key))) {
             long now = clock.monotonicMillis();
             Period period = current.merge(key, new Period(caller, now, now, nanos, 1, refused), Period::plus);
             if (period.isLong()) {

@@ -2,7 +2,9 @@ package io.registry.server.http;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A handler with its description, from which {@code openapi.json} is rendered. Several routes may share one.
@@ -12,6 +14,7 @@ import java.util.stream.Stream;
  * @param bodies what the request's body may be, other than a form with the parameters
  * @param responses what a successful response may be
  * @param textBytes the size of the longest text that a request must be able to carry; usually 0
+ * @param cost null for the usual one of its route
  */
 public record Operation(
         String summary,
@@ -19,7 +22,8 @@ public record Operation(
         List<Param<?>> parameters,
         List<Content> bodies,
         List<Content> responses,
-        int textBytes) {
+        int textBytes,
+        @Nullable Function<HttpCall, Cost> cost) {
 
     /**
      * The content of a request or response.
@@ -40,7 +44,7 @@ public record Operation(
     private static final String JSON = "application/json";
 
     public static Operation of(String summary, Handler handler) {
-        return new Operation(summary, handler, List.of(), List.of(), List.of(), 0);
+        return new Operation(summary, handler, List.of(), List.of(), List.of(), 0, null);
     }
 
     /** Returns an operation that reads its body, or writes its response, itself. */
@@ -56,7 +60,13 @@ public record Operation(
     public Operation params(Input... inputs) {
         Stream<Param<?>> more = Arrays.stream(inputs).flatMap(input -> input.params().stream());
         return new Operation(
-                summary, handler, Stream.concat(parameters.stream(), more).toList(), bodies, responses, textBytes);
+                summary,
+                handler,
+                Stream.concat(parameters.stream(), more).toList(),
+                bodies,
+                responses,
+                textBytes,
+                cost);
     }
 
     /** Declares the record that the handler reads with {@link HttpCall#json}. */
@@ -71,7 +81,17 @@ public record Operation(
 
     /** Raises the limit of the body, if need be, so that a text of so many bytes fits in any encoding. */
     public Operation carrying(int textBytes) {
-        return new Operation(summary, handler, parameters, bodies, responses, textBytes);
+        return new Operation(summary, handler, parameters, bodies, responses, textBytes, cost);
+    }
+
+    /** Replaces the usual cost: that of a scan for an operator's GET, urgent if open to all, and otherwise small. */
+    public Operation costing(Cost fixed) {
+        return costing(call -> fixed);
+    }
+
+    /** Declares a cost that depends on the call. The function must be quick, and may refuse as the handler would. */
+    public Operation costing(Function<HttpCall, Cost> ofCall) {
+        return new Operation(summary, handler, parameters, bodies, responses, textBytes, ofCall);
     }
 
     /** Declares the {@code data} of a response in the envelope, such as {@code Page.class, Row.class}. */
@@ -102,15 +122,15 @@ public record Operation(
     }
 
     public Operation handledBy(Handler other) {
-        return new Operation(summary, other, parameters, bodies, responses, textBytes);
+        return new Operation(summary, other, parameters, bodies, responses, textBytes, cost);
     }
 
     private Operation withBody(Content body) {
-        return new Operation(summary, handler, parameters, plus(bodies, body), responses, textBytes);
+        return new Operation(summary, handler, parameters, plus(bodies, body), responses, textBytes, cost);
     }
 
     private Operation withResponse(Content response) {
-        return new Operation(summary, handler, parameters, bodies, plus(responses, response), textBytes);
+        return new Operation(summary, handler, parameters, bodies, plus(responses, response), textBytes, cost);
     }
 
     private static List<Content> plus(List<Content> contents, Content another) {

@@ -1,6 +1,7 @@
 package io.registry.server.http;
 
 import java.util.List;
+import java.util.function.Function;
 
 /**
  * One endpoint of the HTTP API.
@@ -10,14 +11,27 @@ import java.util.List;
  *     {@link HttpCall#variable} returns; a final {@code {**}} matches one or more
  * @param dialect that of the mount, unless Nacos deviates on this route
  * @param watch whether a change stream may follow it
+ * @param usualCost applies unless the operation has its own
  */
 public record Route(
-        String method, String path, Access access, Mount mount, Dialect dialect, Operation operation, Watch watch) {
+        String method,
+        String path,
+        Access access,
+        Mount mount,
+        Dialect dialect,
+        Operation operation,
+        Watch watch,
+        Cost usualCost) {
 
     private static final String REST = "{**}";
 
     public Handler handler() {
         return operation.handler();
+    }
+
+    public Cost cost(HttpCall call) {
+        Function<HttpCall, Cost> declared = operation.cost();
+        return declared == null ? usualCost : declared.apply(call);
     }
 
     /** Returns whether this route takes every path below a prefix. */

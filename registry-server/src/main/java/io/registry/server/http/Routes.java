@@ -1,10 +1,6 @@
 package io.registry.server.http;
 
-import io.registry.api.error.ErrorCode;
-import io.registry.api.error.RegistryException;
 import io.registry.server.auth.Rule;
-import io.registry.server.concurrent.ConcurrencyLimit;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -23,19 +19,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Routes {
 
-    /** People and scripts request full scans, and must leave CPU, memory and threads to the clients. */
-    private static final int SCANS_MAX = 2;
-
-    /** Running plus waiting scans. Each holds one of Tomcat's threads. */
-    private static final int SCAN_CALLERS_MAX = 16;
-
-    /** Well below the timeouts of callers. */
-    private static final Duration MAX_WAIT = Duration.ofSeconds(3);
-
     private static final Mount UNMOUNTED = new Mount("", Dialect.JSON, Gate.OPEN);
 
-    private final ConcurrencyLimit scans = scanLimit();
-    private final ConcurrencyLimit clusterScans = scanLimit();
     private final Map<String, Map<String, Route>> byPath = new HashMap<>();
     private final List<Route> patterns = new ArrayList<>();
     private final List<Route> all = new ArrayList<>();
@@ -86,14 +71,16 @@ public final class Routes {
         if (mount.equals(UNMOUNTED)) {
             throw new IllegalStateException("route: " + method + " " + path + " (expected: in a mounted prefix)");
         }
+        boolean ofClients = ClientCalls.contains(method, path);
         Route route = new Route(
                 method,
                 path,
-                ClientCalls.contains(method, path) ? access.forClients() : Objects.requireNonNull(access),
+                ofClients ? access.forClients() : Objects.requireNonNull(access),
                 mount,
                 dialect == null ? mount.dialect() : dialect,
                 operation,
-                watch);
+                watch,
+                usualCost(method, access, ofClients));
         Route before =
                 byPath.computeIfAbsent(path, any -> new LinkedHashMap<>()).putIfAbsent(method, route);
         if (before != null) {
@@ -105,23 +92,12 @@ public final class Routes {
         all.add(route);
     }
 
-    /** Wraps a handler that scans all services, clients or subscriptions in the shared {@link ConcurrencyLimit}. */
-    public Handler limited(Handler handler) {
-        return call -> scans.run(() -> handler.handle(call));
-    }
-
-    /** Like {@link #limited}, for scans that wait for other members. A slow member must not hold up local scans. */
-    public Handler limitedAcrossMembers(Handler handler) {
-        return call -> clusterScans.run(() -> handler.handle(call));
-    }
-
-    private static ConcurrencyLimit scanLimit() {
-        return new ConcurrencyLimit(SCANS_MAX, SCAN_CALLERS_MAX, MAX_WAIT, Routes::busy);
-    }
-
-    private static RegistryException busy() {
-        return new RegistryException(
-                ErrorCode.OVER_LIMIT, "full scans in progress: " + SCANS_MAX + " (expected: fewer, try again later)");
+    /** So a read that nobody has thought about is bounded. The reads of clients share their responses. */
+    private static Cost usualCost(String method, Access access, boolean ofClients) {
+        if (access.rule().equals(Rule.OPEN)) {
+            return Cost.URGENT;
+        }
+        return method.equals("GET") && !ofClients ? Cost.SCAN : Cost.SMALL;
     }
 
     /** Returns all routes, in the order in which they were added. */

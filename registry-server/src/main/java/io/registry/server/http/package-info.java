@@ -5,9 +5,9 @@
  * Nacos's prefixes ({@code NacosPaths}), it answers 503 until the node is ready.
  *
  * <p>Every route has an {@code Access}; {@code DrainRoutes} is a model. An operator's call is audited unless it is a
- * GET, which {@code Access.audited} changes; {@code AuditFilter.RECORDED} lists the recorded parameters. Wrap a scan of
- * all services or clients in {@code routes.limited}. To let change streams follow a GET, give it a {@code Watch} and
- * add its path to {@code OpenApiTest}.
+ * GET, which {@code Access.audited} changes; {@code AuditFilter.RECORDED} lists the recorded parameters. An operator's GET
+ * waits among the scans unless {@code Operation.costing} says otherwise; see {@code CostTest}. To let change streams
+ * follow a GET, give it a {@code Watch} and add its path to {@code OpenApiTest}.
  *
  * <p>A route is an operator's unless {@code ClientCalls} lists it.
  *

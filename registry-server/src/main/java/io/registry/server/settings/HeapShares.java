@@ -34,6 +34,11 @@ public record HeapShares(long heapBytes) {
         return Math.min(BODIES_BYTES_MAX, heapBytes / 16);
     }
 
+    /** The scans of one kind that run at once. Building a list at its limit takes about 50MB. */
+    public int scans() {
+        return heapBytes < 384L << 20 ? 2 : 3;
+    }
+
     /** The limit for a list of all instances, in a protocol that has no pages. */
     public long allInstances() {
         return Math.max(PageBody.BYTES_MAX, heapBytes / 16);

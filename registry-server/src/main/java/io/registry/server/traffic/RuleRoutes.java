@@ -8,6 +8,7 @@ import io.registry.server.core.query.Discovery;
 import io.registry.server.core.query.Page;
 import io.registry.server.core.query.Paging;
 import io.registry.server.http.Access;
+import io.registry.server.http.Cost;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Operation;
 import io.registry.server.http.PageBody;
@@ -56,9 +57,9 @@ final class RuleRoutes {
                 .put("", putOperation())
                 .delete("", removeOperation())
                 .with(Access.inspect(Subject.SERVICE))
-                .get("", readOperation(), Watch.LOCAL)
+                .get("", readOperation().costing(Cost.SMALL), Watch.LOCAL)
                 .with(Access.inspect(Subject.NAMESPACE))
-                .get("/list", listOperation(routes), Watch.LOCAL);
+                .get("/list", listOperation(), Watch.LOCAL);
     }
 
     private Operation putOperation() {
@@ -104,8 +105,8 @@ final class RuleRoutes {
                 new InForce(RuleRow.inForce(discovery.traffic(), call.params().get(SCOPE))));
     }
 
-    private Operation listOperation(Routes routes) {
-        return Operation.of("Lists the traffic rules of a namespace, its default first.", routes.limited(this::list))
+    private Operation listOperation() {
+        return Operation.of("Lists the traffic rules of a namespace, its default first.", this::list)
                 .params(ServiceNames.NAMESPACE, PAGING)
                 .returns(Page.class, RuleRow.class);
     }

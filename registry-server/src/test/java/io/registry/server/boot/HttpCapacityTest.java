@@ -316,7 +316,7 @@ class HttpCapacityTest {
     }
 
     /** Blocks the loop until the result is completed. */
-    private static CompletableFuture<Boolean> blockLoop(TestServer node) {
+    static CompletableFuture<Boolean> blockLoop(TestServer node) {
         RegistryLoop loop = node.bean(RegistryNode.class).core().local().loop();
         CompletableFuture<Boolean> blocked = new CompletableFuture<>();
         CompletableFuture<Boolean> resume = new CompletableFuture<>();

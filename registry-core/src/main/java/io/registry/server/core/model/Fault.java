@@ -54,6 +54,8 @@ public enum Fault {
     NOT_WRITTEN,
     MAYBE_WRITTEN,
     MEMBER_BUSY,
+    CALLER_BUSY,
+    SCANS_BUSY,
     MEMBER_ADDRESS,
     MEMBER_EXISTS("address"),
     MEMBERS_FULL("max"),

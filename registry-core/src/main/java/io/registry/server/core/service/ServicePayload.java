@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * The instances of one service, revision and filter. Their JSON is joined or compressed on first use and shared by all responses and
  * pushes.
  *
- * <p><b>Threading</b>: any thread. Concurrent first readers may each join the same bytes, which is harmless.
+ * <p><b>Threading</b>: any thread. Concurrent first readers may each join the same bytes, so they must be few.
  */
 public final class ServicePayload {
 
@@ -72,6 +72,11 @@ public final class ServicePayload {
             incompressible = made == null;
         }
         return made;
+    }
+
+    /** Returns whether the plain or the compressed bytes exist already. */
+    public boolean isEncoded(boolean compressed) {
+        return compressed && !incompressible ? deflated != null : joined != null;
     }
 
     /** Returns whether so few instances are healthy that all are reported as healthy. */

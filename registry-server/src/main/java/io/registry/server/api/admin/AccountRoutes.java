@@ -17,6 +17,7 @@ import io.registry.server.core.query.Page;
 import io.registry.server.core.query.Paging;
 import io.registry.server.http.Access;
 import io.registry.server.http.Audit;
+import io.registry.server.http.Cost;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Operation;
 import io.registry.server.http.PageBody;
@@ -163,13 +164,13 @@ final class AccountRoutes {
                 .get("", permissionsV1Operation());
         addPermissionWrites(routes.under("/v3/auth/permission", Access.ADMINISTER), Version.V3)
                 .get("/list", permissionsV3Operation(), Watch.LOCAL)
-                .get("", isGrantedOperation());
+                .get("", isGrantedOperation().costing(Cost.SMALL));
         routes.under("/v3/auth/user/hash", Access.CHANGE_ACCOUNTS.audited(Audit.ALWAYS))
                 .post("", importUserOperation())
                 .with(Access.ADMINISTER.audited(Audit.ALWAYS))
                 .get("/list", hashesOperation());
         routes.under("/v3/auth/key", Access.ADMINISTER)
-                .get("", keysOperation(), Watch.LOCAL)
+                .get("", keysOperation().costing(Cost.SMALL), Watch.LOCAL)
                 .post("", rotateOperation());
     }
 

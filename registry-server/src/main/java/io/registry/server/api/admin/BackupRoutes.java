@@ -8,6 +8,7 @@ import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.core.persistent.PersistentStore;
 import io.registry.server.http.Access;
 import io.registry.server.http.Audit;
+import io.registry.server.http.Cost;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.NacosDialect;
 import io.registry.server.http.Operation;
@@ -131,7 +132,7 @@ final class BackupRoutes {
         RouteGroup group = routes.under("/v3/admin/core/ops", Access.ADMINISTER);
         group.with(Access.ADMINISTER.audited(Audit.ALWAYS)).get("/backup", exportOperation());
         group.with(Access.CHANGE_ACCOUNTS).post("/restore", restoreOperation());
-        group.get("/restore", progressOperation());
+        group.get("/restore", progressOperation().costing(Cost.SMALL));
     }
 
     private Operation exportOperation() {

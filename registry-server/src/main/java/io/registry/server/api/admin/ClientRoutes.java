@@ -94,26 +94,25 @@ final class ClientRoutes {
             Class<S[]> services,
             Class<P[]> publishers) {
         routes.under(base, Access.inspect(Subject.ALL))
-                .get("/list", idsOperation(routes))
-                .get("", detailOperation(routes, format, client))
-                .get("/publish/list", publishedOperation(routes, format, services))
-                .get("/subscribe/list", subscribedOperation(routes, format, services))
+                .get("/list", idsOperation())
+                .get("", detailOperation(format, client))
+                .get("/publish/list", publishedOperation(format, services))
+                .get("/subscribe/list", subscribedOperation(format, services))
                 .with(Access.inspect(Subject.SERVICE))
                 .get("/service/publisher/list", publishersOperation(format, publishers))
-                .get("/service/subscriber/list", subscribersOperation(routes));
+                .get("/service/subscriber/list", subscribersOperation());
     }
 
-    private Operation idsOperation(Routes routes) {
-        return Operation.of("Lists the ids of the clients.", routes.limited(call -> ids()))
-                .returns(String[].class);
+    private Operation idsOperation() {
+        return Operation.of("Lists the ids of the clients.", call -> ids()).returns(String[].class);
     }
 
     private Response ids() {
         return ResultBody.success(PageBody.list(new Utf8Json(1024), clients.ids(), OF_A_SERVICE));
     }
 
-    private <C> Operation detailOperation(Routes routes, ClientFormat<C, ?, ?> format, Class<C> client) {
-        return Operation.of("Describes a client.", routes.limited(call -> detail(call, format)))
+    private <C> Operation detailOperation(ClientFormat<C, ?, ?> format, Class<C> client) {
+        return Operation.of("Describes a client.", call -> detail(call, format))
                 .params(CLIENT)
                 .returns(client);
     }
@@ -125,8 +124,8 @@ final class ClientRoutes {
                 format.client(client, connection == null ? time.now() : connection.connectedMillis()));
     }
 
-    private <S> Operation publishedOperation(Routes routes, ClientFormat<?, S, ?> format, Class<S[]> services) {
-        return Operation.of("Lists the instances of a client.", routes.limited(call -> published(call, format)))
+    private <S> Operation publishedOperation(ClientFormat<?, S, ?> format, Class<S[]> services) {
+        return Operation.of("Lists the instances of a client.", call -> published(call, format))
                 .params(CLIENT)
                 .returns(services);
     }
@@ -139,8 +138,8 @@ final class ClientRoutes {
         return ResultBody.success(body.endArray());
     }
 
-    private <S> Operation subscribedOperation(Routes routes, ClientFormat<?, S, ?> format, Class<S[]> services) {
-        return Operation.of("Lists the subscriptions of a client.", routes.limited(call -> subscribed(call, format)))
+    private <S> Operation subscribedOperation(ClientFormat<?, S, ?> format, Class<S[]> services) {
+        return Operation.of("Lists the subscriptions of a client.", call -> subscribed(call, format))
                 .params(CLIENT, AGGREGATION)
                 .returns(services);
     }
@@ -184,8 +183,8 @@ final class ClientRoutes {
         return ResultBody.success(body.endArray());
     }
 
-    private Operation subscribersOperation(Routes routes) {
-        return Operation.of("Lists a service's subscribers.", routes.limited(this::subscribersOf))
+    private Operation subscribersOperation() {
+        return Operation.of("Lists a service's subscribers.", this::subscribersOf)
                 .params(ServiceNames.SERVICE_ARGUMENT, AGGREGATION, ADDRESS)
                 .returns(Subscriber[].class);
     }

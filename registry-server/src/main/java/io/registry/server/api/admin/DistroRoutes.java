@@ -11,6 +11,7 @@ import io.registry.server.core.member.ServiceDigest;
 import io.registry.server.core.replication.DistroSampler;
 import io.registry.server.core.replication.ServiceRepair;
 import io.registry.server.http.Access;
+import io.registry.server.http.Cost;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Operation;
 import io.registry.server.http.Param;
@@ -112,12 +113,14 @@ final class DistroRoutes {
     void addTo(Routes routes) {
         Access access = Access.inspect(Subject.ALL);
         routes.under("/v3/admin/core/cluster/distro", access)
-                .get("", statusOperation())
+                .get("", statusOperation().costing(Cost.SMALL))
                 .with(Access.inspect(Subject.SERVICE))
                 .get("/service", serviceOperation());
 
-        routes.under("/v3/admin/ns/client", access).get("/distro", responsibleV3Operation());
-        routes.under(List.of("/v1/ns/operator", "/v1/ns/ops"), access).get("/distro/client", responsibleV1Operation());
+        routes.under("/v3/admin/ns/client", access)
+                .get("/distro", responsibleV3Operation().costing(Cost.SMALL));
+        routes.under(List.of("/v1/ns/operator", "/v1/ns/ops"), access)
+                .get("/distro/client", responsibleV1Operation().costing(Cost.SMALL));
     }
 
     private Operation statusOperation() {

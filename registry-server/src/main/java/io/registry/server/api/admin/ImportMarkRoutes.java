@@ -8,7 +8,7 @@ import io.registry.server.core.persistent.PersistentStore;
 import io.registry.server.core.query.Page;
 import io.registry.server.core.query.Paging;
 import io.registry.server.http.Access;
-import io.registry.server.http.Handler;
+import io.registry.server.http.Cost;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Operation;
 import io.registry.server.http.PageBody;
@@ -46,21 +46,21 @@ final class ImportMarkRoutes {
 
     void addTo(Routes routes) {
         routes.under("/v3/admin/core/import/marks", Access.ADMINISTER)
-                .get("", listOperation(routes))
+                .get("", listOperation())
                 .put("", setOperation())
                 .delete("", clearOperation());
     }
 
-    private Operation listOperation(Routes routes) {
-        Handler list = routes.limited(this::list);
+    private Operation listOperation() {
         return Operation.of(
                         "Lists the fingerprints that items had when they were last equal here and in another registry.",
                         call -> {
                             if (call.params().get(CONSISTENT)) {
                                 call.await(log.catchUp());
                             }
-                            return list.handle(call);
+                            return list(call);
                         })
+                .costing(call -> call.params().get(CONSISTENT) ? Cost.SCAN_ACROSS_MEMBERS : Cost.SCAN)
                 .params(PAGING, CONSISTENT)
                 .returns(Page.class, ImportMark.class);
     }

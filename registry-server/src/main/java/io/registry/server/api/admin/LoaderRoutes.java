@@ -12,6 +12,7 @@ import io.registry.server.core.member.MemberLoad;
 import io.registry.server.core.member.Members;
 import io.registry.server.http.Access;
 import io.registry.server.http.Audit;
+import io.registry.server.http.Cost;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.NacosDialect;
 import io.registry.server.http.Operation;
@@ -110,21 +111,21 @@ final class LoaderRoutes {
 
     void addTo(Routes routes) {
         routes.under(V3, Access.inspect(Subject.ALL))
-                .get("/current", currentV3Operation(routes))
-                .get("/cluster", clusterV3Operation())
+                .get("/current", currentV3Operation())
+                .get("/cluster", clusterV3Operation().costing(Cost.SMALL))
                 .with(Access.ADMINISTER)
                 .post("/reloadCurrent", drainV3Operation())
                 .post("/reloadClient", moveV3Operation())
                 .post("/smartReloadCluster", rebalanceV3Operation());
         routes.under(V2, Access.inspect(Subject.ALL))
-                .get("/current", currentV2Operation(routes))
-                .get("/cluster", clusterV2Operation());
+                .get("/current", currentV2Operation())
+                .get("/cluster", clusterV2Operation().costing(Cost.SMALL));
         // v2 uses GET for these changes and answers in plain text.
         routes.under(V2, Access.ADMINISTER.audited(Audit.ALWAYS))
                 .speaking(NacosDialect.V1)
-                .get("/reloadCurrent", drainV2Operation())
-                .get("/reloadClient", moveV2Operation())
-                .get("/smartReloadCluster", rebalanceV2Operation());
+                .get("/reloadCurrent", drainV2Operation().costing(Cost.SMALL))
+                .get("/reloadClient", moveV2Operation().costing(Cost.SMALL))
+                .get("/smartReloadCluster", rebalanceV2Operation().costing(Cost.SMALL));
     }
 
     private Operation drainV3Operation() {
@@ -204,14 +205,13 @@ final class LoaderRoutes {
         return parsed;
     }
 
-    private Operation currentV3Operation(Routes routes) {
-        return Operation.of(CURRENT, routes.limited(call -> ResultBody.success(current())))
+    private Operation currentV3Operation() {
+        return Operation.of(CURRENT, call -> ResultBody.success(current()))
                 .returns(Map.class, String.class, Connection.class);
     }
 
-    private Operation currentV2Operation(Routes routes) {
-        return Operation.of(
-                        CURRENT, routes.limited(call -> Response.json(current().toBytes())))
+    private Operation currentV2Operation() {
+        return Operation.of(CURRENT, call -> Response.json(current().toBytes()))
                 .returnsBare(Map.class, String.class, Connection.class);
     }
 

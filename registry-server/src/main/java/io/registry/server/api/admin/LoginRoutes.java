@@ -16,6 +16,7 @@ import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.account.Account;
 import io.registry.server.http.Access;
 import io.registry.server.http.Audit;
+import io.registry.server.http.Cost;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.NacosDialect;
 import io.registry.server.http.Operation;
@@ -57,7 +58,8 @@ final class LoginRoutes {
         routes.under(PATHS, Access.OPEN.audited(Audit.LOGIN))
                 .speaking(NacosDialect.V1)
                 .post("", loginOperation());
-        routes.under("/v3/auth/source", Access.ADMINISTER).get("/list", sourcesOperation(), Watch.LOCAL);
+        routes.under("/v3/auth/source", Access.ADMINISTER)
+                .get("/list", sourcesOperation().costing(Cost.SMALL), Watch.LOCAL);
     }
 
     private Operation sourcesOperation() {

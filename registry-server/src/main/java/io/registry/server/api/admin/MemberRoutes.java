@@ -10,6 +10,7 @@ import io.registry.server.core.member.HostPort;
 import io.registry.server.core.member.Membership;
 import io.registry.server.core.replication.DistroSampler;
 import io.registry.server.http.Access;
+import io.registry.server.http.Cost;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Operation;
 import io.registry.server.http.Param;
@@ -69,18 +70,20 @@ final class MemberRoutes {
     void addTo(Routes routes) {
         Access access = Access.inspect(Subject.ALL);
         routes.under("/v1/core/cluster", access)
-                .get("/nodes", listV1Operation())
-                .get("/self", selfV1Operation())
-                .get("/simple/nodes", addressesOperation())
-                .get("/health", healthV1Operation());
+                .get("/nodes", listV1Operation().costing(Cost.SMALL))
+                .get("/self", selfV1Operation().costing(Cost.SMALL))
+                .get("/simple/nodes", addressesOperation().costing(Cost.SMALL))
+                .get("/health", healthV1Operation().costing(Cost.SMALL));
 
-        Operation list = listOperation();
+        Operation list = listOperation().costing(Cost.SMALL);
         routes.under(List.of("/v2/core/cluster/node", "/v3/admin/core/cluster/node"), access)
-                .get("/self", selfOperation())
+                .get("/self", selfOperation().costing(Cost.SMALL))
                 .get("/list", list);
-        routes.under("/v2/core/cluster/node", access).get("/self/health", healthOperation());
+        routes.under("/v2/core/cluster/node", access)
+                .get("/self/health", healthOperation().costing(Cost.SMALL));
         routes.under("/v3/console/core/cluster", access).get("/nodes", list);
-        routes.under(List.of("/v1/ns/operator", "/v1/ns/ops"), access).get("/servers", serversOperation());
+        routes.under(List.of("/v1/ns/operator", "/v1/ns/ops"), access)
+                .get("/servers", serversOperation().costing(Cost.SMALL));
     }
 
     private static Operation healthV1Operation() {

@@ -3,6 +3,7 @@ package io.registry.server.api.admin;
 import io.registry.server.core.member.ClusterChanges;
 import io.registry.server.core.member.Membership;
 import io.registry.server.http.Access;
+import io.registry.server.http.Cost;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Operation;
 import io.registry.server.http.Param;
@@ -33,7 +34,7 @@ final class MembershipRoutes {
 
     void addTo(Routes routes) {
         routes.under("/v3/admin/core/cluster/member", Access.inspect(Subject.ALL))
-                .get("", membersOperation())
+                .get("", membersOperation().costing(Cost.SMALL))
                 .with(Access.ADMINISTER)
                 .post("", addOperation())
                 .delete("", removeOperation());

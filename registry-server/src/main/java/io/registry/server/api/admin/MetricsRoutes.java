@@ -6,6 +6,7 @@ import io.registry.server.core.command.Readiness;
 import io.registry.server.core.push.PushService;
 import io.registry.server.core.service.ServiceManager;
 import io.registry.server.http.Access;
+import io.registry.server.http.Cost;
 import io.registry.server.http.Handler;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Operation;
@@ -84,31 +85,26 @@ final class MetricsRoutes {
     void addTo(Routes routes) {
         Access probe = Access.inspect(Subject.ALL).openWhere(MetricsRoutes::statusOnly);
         routes.under(List.of("/v1/ns/operator", "/v1/ns/ops"), probe)
-                .get("/metrics", bareMetricsOperation(routes))
+                .get("/metrics", bareMetricsOperation())
                 .with(Access.inspect(Subject.ALL))
-                .get("/push/state", pushStateOperation());
-        routes.under(List.of("/v2/ns/operator", "/v2/ns/ops"), probe).get("/metrics", metricsOperation(routes, Api.V2));
-        routes.under("/v3/admin/ns/ops", probe).get("/metrics", metricsOperation(routes, Api.V3));
+                .get("/push/state", pushStateOperation().costing(Cost.SMALL));
+        routes.under(List.of("/v2/ns/operator", "/v2/ns/ops"), probe).get("/metrics", metricsOperation(Api.V2));
+        routes.under("/v3/admin/ns/ops", probe).get("/metrics", metricsOperation(Api.V3));
     }
 
     /** A status probe bypasses the concurrency limit. */
-    private Operation bareMetricsOperation(Routes routes) {
-        return metrics(routes, Api.V1, RecordJson::bare)
-                .returnsBare(NodeStatus.class)
-                .returnsBare(Metrics.class);
+    private Operation bareMetricsOperation() {
+        return metrics(Api.V1, RecordJson::bare).returnsBare(NodeStatus.class).returnsBare(Metrics.class);
     }
 
-    private Operation metricsOperation(Routes routes, Api api) {
-        return metrics(routes, api, RecordJson::success)
-                .returns(NodeStatus.class)
-                .returns(Metrics.class);
+    private Operation metricsOperation(Api api) {
+        return metrics(api, RecordJson::success).returns(NodeStatus.class).returns(Metrics.class);
     }
 
-    private Operation metrics(Routes routes, Api api, Function<Object, Response> respond) {
-        Handler counting = routes.limited(call -> respond.apply(count(api)));
-        Handler handler =
-                call -> statusOnly(call) ? respond.apply(new NodeStatus(readiness.status())) : counting.handle(call);
+    private Operation metrics(Api api, Function<Object, Response> respond) {
+        Handler handler = call -> respond.apply(statusOnly(call) ? new NodeStatus(readiness.status()) : count(api));
         return Operation.of("Reports this member's status, and counts its services and clients.", handler)
+                .costing(call -> statusOnly(call) ? Cost.URGENT : Cost.SCAN)
                 .params(ONLY_STATUS);
     }
 

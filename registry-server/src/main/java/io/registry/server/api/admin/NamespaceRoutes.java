@@ -8,6 +8,7 @@ import io.registry.server.auth.AccessPolicy;
 import io.registry.server.core.command.NamespaceOperator;
 import io.registry.server.core.model.naming.Namespace;
 import io.registry.server.http.Access;
+import io.registry.server.http.Cost;
 import io.registry.server.http.Handler;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Operation;
@@ -80,20 +81,20 @@ public final class NamespaceRoutes {
 
     public void addTo(Routes routes) {
         routes.under("/v1/console/namespaces", Access.ANY_USER)
-                .get("", readV1Operation(routes))
+                .get("", readV1Operation())
                 .with(Access.MANAGE_NAMESPACES)
                 .post("", createV1Operation())
                 .put("", updateV1Operation())
                 .delete("", deleteV1Operation());
         addVersion(routes, List.of("/v2/console/namespace"), OLD, this::createV2);
         addVersion(routes, List.of(ADMIN, CONSOLE), NEW, this::createV3);
-        routes.under(ADMIN, Access.ANY_USER).get("/check", countOperation());
-        routes.under(CONSOLE, Access.ANY_USER).get("/exist", existsOperation());
+        routes.under(ADMIN, Access.ANY_USER).get("/check", countOperation().costing(Cost.SMALL));
+        routes.under(CONSOLE, Access.ANY_USER).get("/exist", existsOperation().costing(Cost.SMALL));
     }
 
     private void addVersion(Routes routes, List<String> bases, Format format, Handler create) {
         routes.under(bases, Access.ANY_USER)
-                .get("/list", listOperation(routes, format))
+                .get("/list", listOperation(format))
                 .get("", detailOperation(format))
                 .with(Access.MANAGE_NAMESPACES)
                 .post("", createOperation(create))
@@ -117,8 +118,8 @@ public final class NamespaceRoutes {
         return other == null ? UUID.randomUUID().toString() : other;
     }
 
-    private Operation readV1Operation(Routes routes) {
-        return Operation.of("Lists the namespaces, returns one, or checks an id.", routes.limited(this::readV1))
+    private Operation readV1Operation() {
+        return Operation.of("Lists the namespaces, returns one, or checks an id.", this::readV1)
                 .params(V1_SHOW, ID, V1_CHECK, CHECKED_ID)
                 .returnsBare(V1Result.class, Row[].class)
                 .returnsBare(Row.class)
@@ -256,8 +257,8 @@ public final class NamespaceRoutes {
         return RecordJson.success(namespaces.exists(call.params().get(CHECKED_ID_ARGUMENT)));
     }
 
-    private Operation listOperation(Routes routes, Format format) {
-        return Operation.of("Lists the namespaces.", routes.limited(call -> RecordJson.success(list(call, format))))
+    private Operation listOperation(Format format) {
+        return Operation.of("Lists the namespaces.", call -> RecordJson.success(list(call, format)))
                 .returns(Row[].class);
     }
 

@@ -7,6 +7,7 @@ import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.diagnostics.ClusterProblems;
 import io.registry.server.diagnostics.RestrictedValue;
 import io.registry.server.http.Access;
+import io.registry.server.http.Cost;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Operation;
 import io.registry.server.http.RecordJson;
@@ -56,7 +57,7 @@ final class ProblemRoutes {
 
     void addTo(Routes routes) {
         routes.under("/v3/admin/core/state", Access.inspect(Subject.ALL).orVisible())
-                .get("/problems", problemsOperation(), Watch.ACROSS_MEMBERS);
+                .get("/problems", problemsOperation().costing(Cost.URGENT), Watch.ACROSS_MEMBERS);
     }
 
     private Operation problemsOperation() {

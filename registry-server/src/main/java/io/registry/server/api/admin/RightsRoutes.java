@@ -12,6 +12,7 @@ import io.registry.server.core.model.account.Permission;
 import io.registry.server.core.query.Page;
 import io.registry.server.core.query.Paging;
 import io.registry.server.http.Access;
+import io.registry.server.http.Cost;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Operation;
 import io.registry.server.http.PageBody;
@@ -80,7 +81,8 @@ final class RightsRoutes {
                 .get("/list", accountsOperation(), Watch.LOCAL)
                 .with(Access.CHANGE_ACCOUNTS)
                 .post("", externalUserOperation());
-        routes.under("/v3/auth/caller", Access.OWN_ACCOUNT).get("", callerOperation());
+        routes.under("/v3/auth/caller", Access.OWN_ACCOUNT)
+                .get("", callerOperation().costing(Cost.URGENT));
         routes.under("/v3/auth/role/definition", Access.CHANGE_ACCOUNTS)
                 .post("", defineOperation())
                 .delete("", deleteOperation())

@@ -1,6 +1,7 @@
 package io.registry.server.api.admin;
 
 import io.registry.server.http.Access;
+import io.registry.server.http.Cost;
 import io.registry.server.http.Operation;
 import io.registry.server.http.RecordJson;
 import io.registry.server.http.Routes;
@@ -31,10 +32,11 @@ final class ServerStateRoutes {
         routes.under(List.of("/v1/console/server", "/v3/console/server"), Access.OPEN)
                 .get("/state", bareStateOperation());
         routes.under("/v3/admin/core", Access.OPEN).get("/state", stateOperation());
-        routes.under("/v1/console/server", Access.ANY_USER).get("/announcement", announcementV1Operation());
+        routes.under("/v1/console/server", Access.ANY_USER)
+                .get("/announcement", announcementV1Operation().costing(Cost.SMALL));
         routes.under("/v3/console/server", Access.ANY_USER)
-                .get("/announcement", announcementV3Operation())
-                .get("/guide", guideOperation());
+                .get("/announcement", announcementV3Operation().costing(Cost.SMALL))
+                .get("/guide", guideOperation().costing(Cost.SMALL));
     }
 
     private Operation bareStateOperation() {

@@ -3,6 +3,7 @@ package io.registry.server.api.admin;
 import io.registry.server.core.command.SwitchOperator;
 import io.registry.server.core.persistent.Switches;
 import io.registry.server.http.Access;
+import io.registry.server.http.Cost;
 import io.registry.server.http.Handler;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Operation;
@@ -41,17 +42,17 @@ final class SwitchRoutes {
     void addTo(Routes routes) {
         Access inspect = Access.inspect(Subject.ALL);
         routes.under(List.of("/v1/ns/operator", "/v1/ns/ops"), inspect)
-                .get("/switches", readV1Operation())
+                .get("/switches", readV1Operation().costing(Cost.SMALL))
                 .with(Access.ADMINISTER)
                 .put("/switches", setV1Operation());
 
         Operation set = setOperation();
         routes.under(List.of("/v2/ns/operator", "/v2/ns/ops"), inspect)
-                .get("/switches", readOperation(false))
+                .get("/switches", readOperation(false).costing(Cost.SMALL))
                 .with(Access.ADMINISTER)
                 .put("/switches", set);
         routes.under("/v3/admin/ns/ops", inspect)
-                .get("/switches", readOperation(true))
+                .get("/switches", readOperation(true).costing(Cost.SMALL))
                 .with(Access.ADMINISTER)
                 .put("/switches", set);
     }

@@ -11,6 +11,7 @@ import io.registry.server.core.replication.ServiceRepair;
 import io.registry.server.core.replication.ServiceVerification;
 import io.registry.server.core.service.ServiceManager;
 import io.registry.server.http.Access;
+import io.registry.server.http.Cost;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Operation;
 import io.registry.server.http.RecordJson;
@@ -105,7 +106,7 @@ final class VerifyRoutes {
 
     void addTo(Routes routes) {
         routes.under("/v3/admin/core/cluster/distro/service", Access.inspect(Subject.SERVICE))
-                .get("/verify", verifyOperation())
+                .get("/verify", verifyOperation().costing(Cost.SCAN_ACROSS_MEMBERS))
                 .with(Access.operate(Subject.SERVICE))
                 .post("/repair", repairOperation());
     }

@@ -7,7 +7,7 @@ import io.registry.server.auth.Resource;
 import io.registry.server.core.command.NamespaceOperator;
 import io.registry.server.core.model.naming.Namespace;
 import io.registry.server.http.Access;
-import io.registry.server.http.Handler;
+import io.registry.server.http.Cost;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Operation;
 import io.registry.server.http.Param;
@@ -45,14 +45,14 @@ final class VisibleNamespaces {
     }
 
     void addTo(Routes routes) {
-        routes.under("/v3/admin/core/namespace", Access.ANY_USER).get("/visible", listOperation(routes));
+        routes.under("/v3/admin/core/namespace", Access.ANY_USER).get("/visible", listOperation());
     }
 
-    private Operation listOperation(Routes routes) {
-        Handler counting = routes.limited(this::list);
+    private Operation listOperation() {
         return Operation.of(
                         "Lists the namespaces in which you hold a permission, also those that were never created.",
-                        call -> call.params().get(COUNTS) ? counting.handle(call) : list(call))
+                        this::list)
+                .costing(call -> call.params().get(COUNTS) ? Cost.SCAN : Cost.URGENT_SCAN)
                 .params(COUNTS)
                 .returns(Row[].class);
     }

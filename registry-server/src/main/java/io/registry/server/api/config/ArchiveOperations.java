@@ -7,7 +7,6 @@ import io.registry.server.http.HttpCall;
 import io.registry.server.http.Operation;
 import io.registry.server.http.RecordJson;
 import io.registry.server.http.Response;
-import io.registry.server.http.Routes;
 
 /** Exports and imports entries as zip archives. */
 final class ArchiveOperations {
@@ -26,8 +25,8 @@ final class ArchiveOperations {
         this.syntax = syntax;
     }
 
-    Operation exportOperation(Routes routes) {
-        return Operation.of("Exports the entries that you may read as a zip archive.", routes.limited(this::export))
+    Operation exportOperation() {
+        return Operation.of("Exports the entries that you may read as a zip archive.", this::export)
                 .params(ConfigSearch.EXPORT)
                 .returnsFile(ZIP);
     }
@@ -36,10 +35,10 @@ final class ArchiveOperations {
         return search.export(call);
     }
 
-    Operation importOperation(Routes routes) {
+    Operation importOperation() {
         return importing(
                         "Imports a zip archive of entries. Needs the permission to change each.",
-                        routes.limited(call -> RecordJson.success(importArchive(call))))
+                        call -> RecordJson.success(importArchive(call)))
                 .returns(ConfigImport.Report.class);
     }
 
@@ -47,11 +46,10 @@ final class ArchiveOperations {
         return new ConfigImport(calls, policy, call).run();
     }
 
-    Operation previewOperation(Routes routes) {
+    Operation previewOperation() {
         return uploading(
                         "Shows what importing a zip archive would change. Writes nothing.",
-                        routes.limited(
-                                call -> RecordJson.success(new ConfigImport(calls, policy, call).preview(syntax))))
+                        call -> RecordJson.success(new ConfigImport(calls, policy, call).preview(syntax)))
                 .returns(ImportPreview.class);
     }
 

@@ -8,6 +8,7 @@ import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.core.config.Heal;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.http.Access;
+import io.registry.server.http.Cost;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Operation;
 import io.registry.server.http.Param;
@@ -78,7 +79,7 @@ final class ChangeSetRoutes {
                 .post("", applyOperation().params(Rollbacks.HEAL))
                 .post("/check", checkOperation())
                 .with(Access.ANY_USER)
-                .get("/limits", limitsOperation());
+                .get("/limits", limitsOperation().costing(Cost.SMALL));
     }
 
     private Operation takingSet(Operation operation) {

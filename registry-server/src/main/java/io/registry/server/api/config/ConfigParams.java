@@ -7,6 +7,7 @@ import io.registry.server.core.command.NodeLimits;
 import io.registry.server.core.config.ConfigNames;
 import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.core.model.config.ConfigKey;
+import io.registry.server.http.Cost;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.NacosDialect;
 import io.registry.server.http.Param;
@@ -81,6 +82,11 @@ final class ConfigParams {
         if (call.params().get(CONSISTENT)) {
             call.await(configuration.catchUp());
         }
+    }
+
+    /** Returns the cost of a scan that may first wait for the leader. */
+    static Cost costOfScan(HttpCall call) {
+        return call.params().get(CONSISTENT) ? Cost.SCAN_ACROSS_MEMBERS : Cost.SCAN;
     }
 
     static long id(String name, String text) {

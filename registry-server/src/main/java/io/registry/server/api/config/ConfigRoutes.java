@@ -5,6 +5,7 @@ import io.registry.server.auth.Rule;
 import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.http.Access;
 import io.registry.server.http.Audit;
+import io.registry.server.http.Cost;
 import io.registry.server.http.Operation;
 import io.registry.server.http.Response;
 import io.registry.server.http.ResultBody;
@@ -69,19 +70,19 @@ final class ConfigRoutes {
                 .with(WRITE.except(ConfigCalls::stopsBeta, Rule.OPERATE))
                 .delete("", remove)
                 .with(LIST)
-                .get("/searchDetail", lists.listWithTextsOperation(routes));
+                .get("/searchDetail", lists.listWithTextsOperation());
         routes.under("/v3/client/cs/config", READ).get("", entries.readV3Operation());
         addV3Lists(routes);
         routes.under(V3, READ)
-                .get("", entries.detailOperation())
+                .get("", entries.detailOperation().costing(Cost.SMALL))
                 .with(WRITE)
                 .post("", publish)
                 .delete("", remove)
                 .with(Access.of(Rule.IMPORT, ConfigImport.TARGET).audited(Audit.NONE))
-                .post("/import", archives.importOperation(routes));
+                .post("/import", archives.importOperation().costing(Cost.SCAN));
         routes.under(ADMIN, WRITE).put("/metadata", entries.describeOperation());
         routes.under(ADMIN, Access.browse(ConfigImport.TARGET).audited(Audit.NONE))
-                .post("/import/preview", archives.previewOperation(routes));
+                .post("/import/preview", archives.previewOperation().costing(Cost.SCAN));
         gray.addTo(routes);
         leaveOut(routes.under("/v1/cs", Access.OPEN), LEFT_OUT_V1);
         leaveOut(
@@ -92,13 +93,13 @@ final class ConfigRoutes {
     private void addV1(Routes routes) {
         V1ConfigOperations v1 = new V1ConfigOperations(entries, lists, archives, gray);
         routes.under("/v1/cs", V1ConfigOperations.GET_ACCESS)
-                .get("/configs", v1.getOperation(routes))
+                .get("/configs", v1.getOperation())
                 .with(READ)
-                .get("/configs/catalog", entries.catalogOperation())
+                .get("/configs/catalog", entries.catalogOperation().costing(Cost.SMALL))
                 .with(V1ConfigOperations.POST_ACCESS)
-                .post("/configs", Rollbacks.refuse(v1.postOperation(routes)))
+                .post("/configs", Rollbacks.refuse(v1.postOperation()))
                 .with(V1ConfigOperations.DELETE_ACCESS)
-                .delete("/configs", Rollbacks.refuse(v1.deleteOperation(routes)))
+                .delete("/configs", Rollbacks.refuse(v1.deleteOperation()))
                 .with(Access.PER_ITEM)
                 .post("/configs/listener", polls.operation())
                 .with(Access.OPEN)
@@ -110,21 +111,21 @@ final class ConfigRoutes {
         routes.under(
                         List.of(ADMIN + "/list", CONSOLE + "/list", CONSOLE + "/searchDetail"),
                         LIST.except(call -> call.params().get(ConfigSearch.COMPLETE), Rule.INSPECT))
-                .get("", lists.listOperation(routes), Watch.LOCAL);
-        routes.under(List.of(ADMIN + "/export", CONSOLE + "/export2"), BROWSE)
-                .get("", archives.exportOperation(routes));
+                .get("", lists.listOperation(), Watch.LOCAL);
+        routes.under(List.of(ADMIN + "/export", CONSOLE + "/export2"), BROWSE).get("", archives.exportOperation());
         routes.under(ADMIN, BROWSE)
-                .get("/batches", lists.batchesOperation(routes))
-                .get("/compare", lists.compareOperation(routes))
-                .get("/compare/keys", lists.compareByKeyOperation(routes))
+                .get("/batches", lists.batchesOperation())
+                .get("/compare", lists.compareOperation())
+                .get("/compare/keys", lists.compareByKeyOperation())
                 .with(LIST)
-                .get("/grep", texts.operation(routes));
+                .get("/grep", texts.operation());
         routes.under(List.of(ADMIN + "/batch", CONSOLE + "/batchDelete"), Access.PER_ITEM)
-                .delete("", Rollbacks.refuse(lists.removeByIdsOperation(routes)));
+                .delete("", Rollbacks.refuse(lists.removeByIdsOperation()));
         routes.under(ADMIN, Access.PER_ITEM)
-                .post("/clone", lists.adminCloneOperation(routes))
-                .post("/clone/preview", lists.previewCloneOperation(routes));
-        routes.under(CONSOLE, Access.PER_ITEM).post("/clone", lists.consoleCloneOperation(routes));
+                .post("/clone", lists.adminCloneOperation().costing(Cost.SCAN))
+                .post("/clone/preview", lists.previewCloneOperation().costing(Cost.SCAN));
+        routes.under(CONSOLE, Access.PER_ITEM)
+                .post("/clone", lists.consoleCloneOperation().costing(Cost.SCAN));
     }
 
     private static Operation healthOperation() {

@@ -198,10 +198,6 @@ record EntryFilter(
                 .toList();
     }
 
-    static boolean readsTexts(Params params) {
-        return TEXT.stream().anyMatch(criterion -> params.get(criterion.param()) != null);
-    }
-
     static boolean spansNamespaces(HttpCall call) {
         return call.params().get(ConfigParams.NAMESPACE).contains("*");
     }

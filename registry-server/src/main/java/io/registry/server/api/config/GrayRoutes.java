@@ -11,6 +11,7 @@ import io.registry.server.core.model.config.GrayRule;
 import io.registry.server.core.query.Page;
 import io.registry.server.core.query.Paging;
 import io.registry.server.http.Access;
+import io.registry.server.http.Cost;
 import io.registry.server.http.GrayParams;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Operation;
@@ -64,15 +65,15 @@ final class GrayRoutes {
 
     void addTo(Routes routes) {
         routes.under("/v3/admin/cs/config/gray", READ)
-                .get("", readOperation(), Watch.LOCAL)
+                .get("", readOperation().costing(Cost.SMALL), Watch.LOCAL)
                 .with(Access.browse(ConfigParams.ALL_ENTRIES))
-                .get("/list", listOperation(routes), Watch.LOCAL)
+                .get("/list", listOperation(), Watch.LOCAL)
                 .with(WRITE)
                 .put("", putOperation())
                 .delete("", Rollbacks.healing(stopOperation()))
                 .post("/promote", promoteOperation());
         routes.under(ConfigRoutes.V3, READ)
-                .get("/beta", betaOperation())
+                .get("/beta", betaOperation().costing(Cost.SMALL))
                 .with(WRITE)
                 .delete("/beta", Rollbacks.refuse(stopBetaOperation()));
     }
@@ -114,8 +115,8 @@ final class GrayRoutes {
                 configuration.gray().replacesEdit(texts.key(), release));
     }
 
-    private Operation listOperation(Routes routes) {
-        return Operation.of("Lists the gray releases of a namespace, without their texts.", routes.limited(this::list))
+    private Operation listOperation() {
+        return Operation.of("Lists the gray releases of a namespace, without their texts.", this::list)
                 .params(ConfigParams.NAMESPACE, PAGING)
                 .returns(Page.class, GrayRow.class);
     }

@@ -1,12 +1,12 @@
 package io.registry.server.api.config;
 
 import io.registry.server.core.query.Page;
+import io.registry.server.http.Cost;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Operation;
 import io.registry.server.http.RecordJson;
 import io.registry.server.http.Response;
 import io.registry.server.http.ResultBody;
-import io.registry.server.http.Routes;
 import java.util.function.Function;
 
 /** Lists and compares entries, and clones or removes those that a call lists. */
@@ -22,17 +22,17 @@ final class ListOperations {
         this.comparison = comparison;
     }
 
-    Operation listOperation(Routes routes) {
+    Operation listOperation() {
         return Operation.of(
                         "Lists the entries that you may read, without their texts.",
-                        search.consistentIfAsked(routes.limited(call -> ResultBody.success(search.list(call, false)))))
+                        search.consistentIfAsked(call -> ResultBody.success(search.list(call, false))))
+                .costing(ConfigParams::costOfScan)
                 .params(ConfigSearch.LIST, ConfigParams.CONSISTENT, ConfigSearch.COMPLETE)
                 .returns(Page.class, EntryRow.class);
     }
 
-    Operation listWithTextsOperation(Routes routes) {
-        return Operation.of(
-                        "Lists the entries that you may read, with their texts.", routes.limited(this::listWithTexts))
+    Operation listWithTextsOperation() {
+        return Operation.of("Lists the entries that you may read, with their texts.", this::listWithTexts)
                 .params(ConfigSearch.LIST)
                 .returnsBare(Page.class, EntryRow.class);
     }
@@ -41,30 +41,29 @@ final class ListOperations {
         return search.list(call, true);
     }
 
-    Operation batchesOperation(Routes routes) {
+    Operation batchesOperation() {
         return Operation.of(
                         "Divides the entries that match into batches that fit one export, clone or removal.",
-                        routes.limited(call -> RecordJson.success(search.batches(call))))
+                        call -> RecordJson.success(search.batches(call)))
                 .params(EntryFilter.PARAMS)
                 .returns(ConfigSearch.Batch[].class);
     }
 
-    Operation compareOperation(Routes routes) {
-        return Operation.of(
-                        "Compares two namespaces, by the entries that you may read in both.",
-                        routes.limited(comparison::compare))
+    Operation compareOperation() {
+        return Operation.of("Compares two namespaces, by the entries that you may read in both.", comparison::compare)
                 .params(NamespaceComparison.QUERY)
                 .returns(NamespaceComparison.Report.class);
     }
 
-    Operation compareByKeyOperation(Routes routes) {
-        return comparison.byKeyOperation(routes, search::consistentIfAsked);
+    Operation compareByKeyOperation() {
+        return comparison.byKeyOperation(search::consistentIfAsked);
     }
 
-    Operation removeByIdsOperation(Routes routes) {
+    Operation removeByIdsOperation() {
         return Operation.of(
                         "Removes entries by their ids. Needs the permission to change each.",
-                        routes.limited(call -> removeByIds(call, EntryOperations.TRUE)))
+                        call -> removeByIds(call, EntryOperations.TRUE))
+                .costing(Cost.SCAN)
                 .params(ConfigParams.IDS, ConfigParams.NAMESPACE, ConfigCalls.REMOVAL, ConfigCalls.MESSAGE)
                 .returns(Boolean.class);
     }
@@ -74,27 +73,27 @@ final class ListOperations {
         return done;
     }
 
-    Operation previewCloneOperation(Routes routes) {
+    Operation previewCloneOperation() {
         return Operation.of(
                         "Shows what a clone would change, and writes nothing. Needs its permissions, and that to read each copy.",
-                        routes.limited(call -> RecordJson.success(batches.previewCopy(call))))
+                        call -> RecordJson.success(batches.previewCopy(call)))
                 .params(ConfigBatches.TARGET_NAMESPACE)
                 .body(ConfigBatches.AdminCopy[].class)
                 .returns(ImportPreview.class);
     }
 
-    Operation adminCloneOperation(Routes routes) {
-        return cloning(routes, ConfigBatches.AdminCopy[].class, ConfigBatches.AdminCopy::asCopy);
+    Operation adminCloneOperation() {
+        return cloning(ConfigBatches.AdminCopy[].class, ConfigBatches.AdminCopy::asCopy);
     }
 
-    Operation consoleCloneOperation(Routes routes) {
-        return cloning(routes, ConfigBatches.Copy[].class, copy -> copy);
+    Operation consoleCloneOperation() {
+        return cloning(ConfigBatches.Copy[].class, copy -> copy);
     }
 
-    private <T> Operation cloning(Routes routes, Class<T[]> body, Function<T, ConfigBatches.Copy> asCopy) {
+    private <T> Operation cloning(Class<T[]> body, Function<T, ConfigBatches.Copy> asCopy) {
         return Operation.of(
                         "Copies entries into a namespace. Needs the permission to read each original and to change each copy.",
-                        routes.limited(call -> RecordJson.success(batches.copy(call, body, asCopy))))
+                        call -> RecordJson.success(batches.copy(call, body, asCopy)))
                 .params(ConfigBatches.TARGET_NAMESPACE, ConfigImport.POLICY, ConfigImport.STRICT, ConfigImport.TOKEN)
                 .body(body)
                 .returns(ConfigImport.Report.class);

@@ -18,6 +18,7 @@ import io.registry.server.core.push.ConfigListenerView;
 import io.registry.server.core.push.ConfigListeners;
 import io.registry.server.core.push.ListenerOutcome.Refresh;
 import io.registry.server.http.Access;
+import io.registry.server.http.Cost;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Operation;
 import io.registry.server.http.Param;
@@ -129,14 +130,14 @@ final class ListenerQueries {
 
     void addTo(Routes routes) {
         Access ofEntry = Access.inspect(ConfigParams.ENTRY);
-        routes.under("/v1/cs/configs", ofEntry).get("/listener", ofEntryV1Operation(routes));
-        routes.under(ConfigRoutes.V3, ofEntry).get("/listener", ofEntryV3Operation(routes));
+        routes.under("/v1/cs/configs", ofEntry).get("/listener", ofEntryV1Operation());
+        routes.under(ConfigRoutes.V3, ofEntry).get("/listener", ofEntryV3Operation());
 
-        routes.under(ConfigRoutes.ADMIN, ConfigRoutes.LIST).get("/unlistened", unlistenedOperation(routes));
+        routes.under(ConfigRoutes.ADMIN, ConfigRoutes.LIST).get("/unlistened", unlistenedOperation());
 
-        routes.under("/v1/cs/listener", Access.ANY_USER).get("", ofAddressV1Operation(routes));
+        routes.under("/v1/cs/listener", Access.ANY_USER).get("", ofAddressV1Operation());
         routes.under(List.of("/v3/admin/cs/listener", "/v3/console/cs/config/listener/ip"), Access.ANY_USER)
-                .get("", ofAddressV3Operation(routes));
+                .get("", ofAddressV3Operation());
     }
 
     /** Asks all members, and does not block. */
@@ -145,10 +146,11 @@ final class ListenerQueries {
         return keys.size() == 1 ? members.askAll(OF_ENTRY, keys.get(0)) : members.askAll(OF_ENTRIES, new Entries(keys));
     }
 
-    private Operation unlistenedOperation(Routes routes) {
+    private Operation unlistenedOperation() {
         return Operation.of(
                         "Lists the entries without a listener on any member that answers, in parts. They may still be read.",
-                        routes.limitedAcrossMembers(this::unlistened))
+                        this::unlistened)
+                .costing(Cost.SCAN_ACROSS_MEMBERS)
                 .params(EntryFilter.PARAMS, EntryScan.CURSOR)
                 .returns(EntryScan.class, EntryRow.class);
     }
@@ -180,18 +182,16 @@ final class ListenerQueries {
         return RecordJson.success(new EntryScan<>(rows, part.entries(), part.cursor()), unreachable);
     }
 
-    private Operation ofEntryV1Operation(Routes routes) {
-        return Operation.of(
-                        ENTRY_SUMMARY,
-                        routes.limitedAcrossMembers(call -> ofEntry(call).v1()))
+    private Operation ofEntryV1Operation() {
+        return Operation.of(ENTRY_SUMMARY, call -> ofEntry(call).v1())
+                .costing(Cost.SCAN_ACROSS_MEMBERS)
                 .params(ConfigParams.KEY, AGGREGATION)
                 .returnsBare(V1Status.class);
     }
 
-    private Operation ofEntryV3Operation(Routes routes) {
-        return Operation.of(
-                        ENTRY_SUMMARY,
-                        routes.limitedAcrossMembers(call -> ofEntry(call).v3()))
+    private Operation ofEntryV3Operation() {
+        return Operation.of(ENTRY_SUMMARY, call -> ofEntry(call).v3())
+                .costing(Cost.SCAN_ACROSS_MEMBERS)
                 .params(ConfigParams.KEY, AGGREGATION)
                 .returns(Status.class);
     }
@@ -203,19 +203,18 @@ final class ListenerQueries {
         return new Answer("config", md5s(listeners.stream(), Listener::address), unreachable);
     }
 
-    private Operation ofAddressV1Operation(Routes routes) {
+    private Operation ofAddressV1Operation() {
         return Operation.of(
                         ADDRESS_SUMMARY,
-                        routes.limitedAcrossMembers(call ->
-                                ofAddress(call, ServiceKey.DEFAULT_NAMESPACE).v1()))
+                        call -> ofAddress(call, ServiceKey.DEFAULT_NAMESPACE).v1())
+                .costing(Cost.SCAN_ACROSS_MEMBERS)
                 .params(IP, ConfigParams.NAMESPACE, ALL, AGGREGATION)
                 .returnsBare(V1Status.class);
     }
 
-    private Operation ofAddressV3Operation(Routes routes) {
-        return Operation.of(
-                        ADDRESS_SUMMARY,
-                        routes.limitedAcrossMembers(call -> ofAddress(call, "").v3()))
+    private Operation ofAddressV3Operation() {
+        return Operation.of(ADDRESS_SUMMARY, call -> ofAddress(call, "").v3())
+                .costing(Cost.SCAN_ACROSS_MEMBERS)
                 .params(IP, ConfigParams.NAMESPACE, ALL, AGGREGATION)
                 .returns(Status.class);
     }

@@ -18,7 +18,6 @@ import io.registry.server.http.Param;
 import io.registry.server.http.ParamGroup;
 import io.registry.server.http.RecordJson;
 import io.registry.server.http.Response;
-import io.registry.server.http.Routes;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -98,11 +97,12 @@ final class NamespaceComparison {
         this.byKey = new KeyComparison(configuration.encryption(), nanos);
     }
 
-    Operation byKeyOperation(Routes routes, UnaryOperator<Handler> consistentIfAsked) {
+    Operation byKeyOperation(UnaryOperator<Handler> consistentIfAsked) {
         return Operation.of(
                         "Compares the texts of two namespaces by key: properties, YAML and JSON. Returns the entries that"
                                 + " differ, in parts.",
-                        consistentIfAsked.apply(routes.limited(this::compareByKey)))
+                        consistentIfAsked.apply(this::compareByKey))
+                .costing(ConfigParams::costOfScan)
                 .params(EntryFilter.PARAMS, OTHER, EntryScan.SHOW_SECRETS, EntryScan.CURSOR, ConfigParams.CONSISTENT)
                 .returns(EntryScan.class, KeyRow.class);
     }

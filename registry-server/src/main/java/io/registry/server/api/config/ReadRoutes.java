@@ -6,6 +6,7 @@ import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.http.Access;
 import io.registry.server.http.Audit;
+import io.registry.server.http.Cost;
 import io.registry.server.http.EntryName;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Operation;
@@ -34,6 +35,7 @@ record ReadRoutes(ConfigOperator configuration, AccessPolicy policy, LongTexts l
         Operation read = Operation.of(
                         "Returns up to 2,500 entries with their texts, as far as 4 MB reach; ask again for those after count. Needs a majority.",
                         this::read)
+                .costing(Cost.SCAN_ACROSS_MEMBERS)
                 .params(ConfigParams.NAMESPACE)
                 .body(EntryName[].class)
                 .returns(Texts.class);

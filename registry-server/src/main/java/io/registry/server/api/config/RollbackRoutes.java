@@ -14,6 +14,7 @@ import io.registry.server.core.persistent.Rewind;
 import io.registry.server.core.query.Page;
 import io.registry.server.http.Access;
 import io.registry.server.http.Audit;
+import io.registry.server.http.Cost;
 import io.registry.server.http.Handler;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Input;
@@ -93,11 +94,11 @@ final class RollbackRoutes {
         routes.under("/v3/admin/cs/history", Access.configure(ConfigParams.ENTRY))
                 .post("/rollback", Rollbacks.healing(rollBackOperation()))
                 .with(Access.browse(ConfigParams.ALL_ENTRIES))
-                .get("/deleted", deletedOperation(routes), Watch.LOCAL)
+                .get("/deleted", deletedOperation(), Watch.LOCAL)
                 .with(Access.inspect(REWOUND))
-                .get("/rewind", previewOperation(routes))
+                .get("/rewind", previewOperation())
                 .with(Access.configure(REWOUND))
-                .post("/rewind", Rollbacks.refuse(rewindOperation(routes)))
+                .post("/rewind", Rollbacks.refuse(rewindOperation()))
                 .with(Access.ADMINISTER.audited(Audit.BY_HANDLER))
                 .delete("", purgeOperation());
     }
@@ -134,10 +135,10 @@ final class RollbackRoutes {
         return call.params();
     }
 
-    private Operation deletedOperation(Routes routes) {
+    private Operation deletedOperation() {
         return Operation.of(
                         "Lists the version that restores each deleted entry of a namespace, the newest first.",
-                        routes.limited(this::deleted))
+                        this::deleted)
                 .params(ConfigParams.NAMESPACE, VersionRoutes.PAGING)
                 .params(FILTERS)
                 .returns(Page.class, VersionRow.class);
@@ -153,10 +154,8 @@ final class RollbackRoutes {
                 VersionRow.page(params.get(VersionRoutes.PAGING).of(deleted)));
     }
 
-    private Operation previewOperation(Routes routes) {
-        return Operation.of(
-                        "Shows what taking a namespace back to a point in time would do.",
-                        routes.limited(this::preview))
+    private Operation previewOperation() {
+        return Operation.of("Shows what taking a namespace back to a point in time would do.", this::preview)
                 .params(NAMESPACE, AT, VersionRoutes.PAGING, ConfigParams.CONSISTENT)
                 .params(FILTERS)
                 .returns(RewindReport.class);
@@ -170,10 +169,11 @@ final class RollbackRoutes {
                 RewindReport.preview(plan, history.grayReleasesAfter(plan), params.get(VersionRoutes.PAGING)));
     }
 
-    private Operation rewindOperation(Routes routes) {
+    private Operation rewindOperation() {
         return Operation.of(
                         "Takes all entries of a namespace back to a point in time, atomically.",
-                        routes.limited(withConflicts(this::rewind)))
+                        withConflicts(this::rewind))
+                .costing(Cost.SCAN)
                 .params(NAMESPACE, AT, TOKEN, EVEN_IF_INCOMPLETE)
                 .params(FILTERS)
                 .returns(RewindReport.class);

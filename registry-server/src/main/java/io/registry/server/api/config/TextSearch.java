@@ -16,7 +16,6 @@ import io.registry.server.http.Operation;
 import io.registry.server.http.Param;
 import io.registry.server.http.RecordJson;
 import io.registry.server.http.Response;
-import io.registry.server.http.Routes;
 import io.registry.server.syntax.Secrets;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -84,10 +83,10 @@ final class TextSearch {
         return text;
     }
 
-    Operation operation(Routes routes) {
+    Operation operation() {
         return Operation.of(
                         "Finds the lines that mention a text, also in gray releases. Returns them in parts.",
-                        routes.limited(this::search))
+                        this::search)
                 .params(SOUGHT, EntryFilter.PARAMS, EntryScan.SHOW_SECRETS, EntryScan.CURSOR)
                 .returns(EntryScan.class, Mention.class);
     }

@@ -15,6 +15,7 @@ import io.registry.server.core.model.config.ConfigTexts;
 import io.registry.server.core.model.config.ConfigVersion;
 import io.registry.server.core.model.config.TwoWrites;
 import io.registry.server.http.Access;
+import io.registry.server.http.Cost;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Operation;
 import io.registry.server.http.Param;
@@ -52,10 +53,11 @@ final class UndoRoutes {
     void addTo(Routes routes) {
         Operation preview = Operation.of(
                 "Tells what undoing a change set would do to each entry, or fails as that would.",
-                routes.limited(RollbackRoutes.withConflicts(this::preview)));
+                RollbackRoutes.withConflicts(this::preview));
         Operation undo = Operation.of(
                         "Takes a change set back with another one, which heals. Status 409 if one of its entries has changed since.",
                         RollbackRoutes.withConflicts(this::undo))
+                .costing(Cost.SCAN)
                 .params(ConfigCalls.MESSAGE);
         routes.under("/v3/admin/cs/history/undo", Access.PER_ITEM)
                 .get("", described(preview))

@@ -3,6 +3,7 @@ package io.registry.server.api.config;
 import io.registry.server.auth.Rule;
 import io.registry.server.core.query.Page;
 import io.registry.server.http.Access;
+import io.registry.server.http.Cost;
 import io.registry.server.http.Dialect;
 import io.registry.server.http.Handler;
 import io.registry.server.http.HttpCall;
@@ -11,7 +12,6 @@ import io.registry.server.http.Param;
 import io.registry.server.http.Params;
 import io.registry.server.http.RecordJson;
 import io.registry.server.http.Response;
-import io.registry.server.http.Routes;
 import io.registry.server.http.V1Result;
 
 /**
@@ -89,21 +89,20 @@ final class V1ConfigOperations {
         this.archives = archives;
     }
 
-    Operation getOperation(Routes routes) {
-        Handler export = routes.limited(archives::export);
+    Operation getOperation() {
         Handler list = call -> {
             if (call.params().get(BETA)) {
                 throw BETA.refusal(true, "none in a search; /v3/admin/cs/config/gray/list lists gray releases");
             }
             return lists.listWithTexts(call);
         };
-        Handler searchTexts = routes.limited(list);
         Handler handler = call -> switch (Get.of(call)) {
-            case ARCHIVE -> export.handle(call);
-            case LIST -> (EntryFilter.readsTexts(call.params()) ? searchTexts : list).handle(call);
+            case ARCHIVE -> archives.export(call);
+            case LIST -> list.handle(call);
             case ENTRY -> call.params().get(BETA) ? gray.betaV1(call) : entries.readV1(call);
         };
         return Operation.of("Returns the text of an entry; with search a list, and with exportV2 an archive.", handler)
+                .costing(call -> Get.of(call) == Get.ENTRY ? Cost.SMALL : Cost.SCAN)
                 .params(ConfigSearch.LIST, EXPORT, ConfigSearch.EXPORT)
                 .params(ConfigParams.KEY, EntryOperations.SHOW, ConfigCalls.TAG, BETA)
                 .params(HttpClaims.HEADERS)
@@ -116,15 +115,14 @@ final class V1ConfigOperations {
                 .returnsFile(ArchiveOperations.ZIP);
     }
 
-    Operation postOperation(Routes routes) {
-        Handler importArchive = routes.limited(call -> result(archives.importArchive(call)));
-        Handler clone = routes.limited(call -> result(lists.cloneV1(call)));
+    Operation postOperation() {
         Handler handler = call -> switch (Post.of(call)) {
-            case IMPORT -> importArchive.handle(call);
-            case CLONE -> clone.handle(call);
+            case IMPORT -> result(archives.importArchive(call));
+            case CLONE -> result(lists.cloneV1(call));
             case PUBLISH -> entries.publish(call, TRUE);
         };
         return archives.importing("Creates or replaces an entry, imports an archive, or clones entries.", handler)
+                .costing(call -> Post.of(call) == Post.PUBLISH ? Cost.SMALL : Cost.SCAN)
                 .params(IMPORT, ConfigParams.DATA_ID, ConfigCalls.CONTENT)
                 .params(ConfigParams.KEY, ConfigCalls.DRAFT, ConfigCalls.CONDITION, ConfigCalls.VARIANTS)
                 .params(CLONE, ConfigBatches.TARGET_NAMESPACE)
@@ -138,12 +136,12 @@ final class V1ConfigOperations {
         return Response.jsonUtf8(RecordJson.bytes(new V1Result<>(200, "success", report)));
     }
 
-    Operation deleteOperation(Routes routes) {
-        Handler removeByIds = routes.limited(call -> lists.removeByIds(call, V1Result.success(true)));
+    Operation deleteOperation() {
         Handler handler = call -> removesByIds(call)
-                ? removeByIds.handle(call)
+                ? lists.removeByIds(call, V1Result.success(true))
                 : entries.remove(call, ConfigCalls.stopsBeta(call) ? BETA_STOPPED : TRUE);
         return Operation.of("Removes an entry, or with delType several.", handler)
+                .costing(call -> removesByIds(call) ? Cost.SCAN : Cost.SMALL)
                 .params(ConfigParams.DATA_ID, ConfigParams.KEY, DELETE_BY, ConfigParams.IDS)
                 .params(ConfigCalls.CONDITION, ConfigCalls.REMOVAL, ConfigCalls.MESSAGE)
                 .returnsBare(Boolean.class)

@@ -15,6 +15,7 @@ import io.registry.server.core.model.config.GrayRule;
 import io.registry.server.core.query.Page;
 import io.registry.server.core.query.Paging;
 import io.registry.server.http.Access;
+import io.registry.server.http.Cost;
 import io.registry.server.http.Handler;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Operation;
@@ -103,7 +104,7 @@ final class VersionRoutes {
         add(routes, List.of("/v2/cs/history"), Api.V2, Watch.NEVER);
         add(routes, List.of("/v3/admin/cs/history", "/v3/console/cs/history"), Api.V3, Watch.LOCAL);
         routes.under("/v3/admin/cs/history", Access.browse(ConfigParams.ALL_ENTRIES))
-                .get("/changeSet", changeSetOperation(routes));
+                .get("/changeSet", changeSetOperation());
     }
 
     private void addV1(Routes routes) {
@@ -111,7 +112,7 @@ final class VersionRoutes {
                 .get("", readV1Operation())
                 .get("/previous", previous(Api.V1).returnsBare(VersionRow.class))
                 .with(BROWSE)
-                .get("/configs", entriesV1Operation(routes));
+                .get("/configs", entriesV1Operation());
     }
 
     private void add(Routes routes, List<String> bases, Api api, Watch watch) {
@@ -121,7 +122,7 @@ final class VersionRoutes {
                 .get("/detail", diffOperation(api))
                 .get("/previous", orNull(api, previous(api).returns(VersionRow.class)))
                 .with(BROWSE)
-                .get("/configs", entriesOperation(routes));
+                .get("/configs", entriesOperation());
     }
 
     private static Operation orNull(Api api, Operation operation) {
@@ -129,7 +130,9 @@ final class VersionRoutes {
     }
 
     private Operation previous(Api api) {
-        return Operation.of(PREVIOUS, call -> previous(call, api)).params(ConfigParams.KEY, ENTRY_ID);
+        return Operation.of(PREVIOUS, call -> previous(call, api))
+                .costing(Cost.SMALL)
+                .params(ConfigParams.KEY, ENTRY_ID);
     }
 
     private Operation listOperation() {
@@ -148,6 +151,7 @@ final class VersionRoutes {
                 ? version(call, Api.V1, this::withText)
                 : Response.jsonUtf8(list(call).toBytes());
         return Operation.of("Returns a version of an entry; with search a list of them.", listOrOne)
+                .costing(call -> call.params().get(SEARCH) == null ? Cost.SMALL : Cost.SCAN)
                 .params(ConfigParams.KEY, VERSION_ID, SEARCH, PAGING)
                 .returnsBare(VersionRow.class)
                 .returnsBare(Page.class, VersionRow.class);
@@ -157,6 +161,7 @@ final class VersionRoutes {
         return orNull(
                 api,
                 Operation.of(ONE, call -> version(call, api, this::withText))
+                        .costing(Cost.SMALL)
                         .params(ConfigParams.KEY, VERSION)
                         .returns(VersionRow.class));
     }
@@ -197,6 +202,7 @@ final class VersionRoutes {
                 Operation.of(
                                 "Returns a version with the texts before and after its change.",
                                 call -> version(call, api, this::diff))
+                        .costing(Cost.SMALL)
                         .params(ConfigParams.KEY, VERSION)
                         .returns(VersionDiff.class));
     }
@@ -215,10 +221,10 @@ final class VersionRoutes {
         return VersionDiff.of(version, next, nextRule, configuration.encryption());
     }
 
-    private Operation changeSetOperation(Routes routes) {
+    private Operation changeSetOperation() {
         return Operation.of(
                         "Lists the versions of a change set that you may read, with the texts before and after it.",
-                        routes.limited(this::changeSet))
+                        this::changeSet)
                 .params(ConfigParams.NAMESPACE, CHANGE_SET, PAGING)
                 .returns(Page.class, VersionDiff.class);
     }
@@ -243,16 +249,14 @@ final class VersionRoutes {
                         PageBody.write(page, (version, body) -> body.rawValue(RecordJson.bytes(diff(version))))));
     }
 
-    private Operation entriesV1Operation(Routes routes) {
-        return Operation.of(
-                        ENTRIES,
-                        routes.limited(call -> Response.jsonUtf8(entries(call).toBytes())))
+    private Operation entriesV1Operation() {
+        return Operation.of(ENTRIES, call -> Response.jsonUtf8(entries(call).toBytes()))
                 .params(ConfigParams.NAMESPACE)
                 .returnsBare(EntryRow[].class);
     }
 
-    private Operation entriesOperation(Routes routes) {
-        return Operation.of(ENTRIES, routes.limited(call -> ResultBody.success(entries(call))))
+    private Operation entriesOperation() {
+        return Operation.of(ENTRIES, call -> ResultBody.success(entries(call)))
                 .params(ConfigParams.NAMESPACE)
                 .returns(EntryRow[].class);
     }

@@ -13,6 +13,7 @@ import io.registry.server.core.query.Paging;
 import io.registry.server.core.service.ServiceView;
 import io.registry.server.http.Access;
 import io.registry.server.http.Audit;
+import io.registry.server.http.Cost;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Operation;
 import io.registry.server.http.PageBody;
@@ -60,7 +61,7 @@ public final class AdminInstanceRoutes {
                 .put("", update)
                 .put("/partial", patchOperation())
                 .with(inspect)
-                .get("", detailOperation())
+                .get("", detailOperation().costing(Cost.SMALL))
                 .get("/list", listOperation());
         MetadataBatch.enveloped(instances).addTo(admin);
         routes.under(CONSOLE, operate)

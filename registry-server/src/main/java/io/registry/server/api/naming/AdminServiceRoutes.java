@@ -10,6 +10,7 @@ import io.registry.server.core.query.Page;
 import io.registry.server.core.query.Paging;
 import io.registry.server.core.service.ServiceView;
 import io.registry.server.http.Access;
+import io.registry.server.http.Cost;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.NacosDialect;
 import io.registry.server.http.Operation;
@@ -81,16 +82,16 @@ final class AdminServiceRoutes {
                 .with(Access.inspect(Subject.SERVICE))
                 .get("", forms.detail(NacosDialect.V3), Watch.LOCAL)
                 .with(Access.inspect(Subject.NAMESPACE))
-                .get("/list", listOperation(routes))
-                .get("/subscribers", subscribersOperation(routes))
+                .get("/list", listOperation())
+                .get("/subscribers", subscribersOperation())
                 .with(Access.ANY_USER)
-                .get("/selector/types", selectorTypesOperation());
+                .get("/selector/types", selectorTypesOperation().costing(Cost.SMALL));
         routes.under(List.of("/v3/admin/ns", "/v3/console/ns/service"), Checkers.ACCESS)
                 .put("/cluster", forms.updateCluster());
         routes.under("/v3/admin/ns/health", Access.operate(Subject.SERVICE))
                 .put("/instance", forms.setHealth())
                 .with(Access.ANY_USER)
-                .get("/checkers", checkersOperation());
+                .get("/checkers", checkersOperation().costing(Cost.SMALL));
     }
 
     private static Operation selectorTypesOperation() {
@@ -105,8 +106,8 @@ final class AdminServiceRoutes {
                 .returns(Map.class, String.class, Object.class);
     }
 
-    private Operation listOperation(Routes routes) {
-        return Operation.of("Returns a page of the services of a namespace.", routes.limited(this::list))
+    private Operation listOperation() {
+        return Operation.of("Returns a page of the services of a namespace.", this::list)
                 .params(ServiceNames.NAMESPACE, FILTER, ServiceParams.WITH_INSTANCES, PAGING)
                 .returns(Page.class, CatalogBodies.ServiceSummary.class)
                 .returns(Page.class, ServiceHosts.class);
@@ -152,10 +153,10 @@ final class AdminServiceRoutes {
                 .endObject();
     }
 
-    private Operation subscribersOperation(Routes routes) {
+    private Operation subscribersOperation() {
         return Operation.of(
                         "Lists the subscribers of the services whose group and name contain the given ones.",
-                        routes.limited(this::subscribers))
+                        this::subscribers)
                 .params(ServiceNames.SERVICE, SubscriberList.EVERYWHERE, PAGING)
                 .returns(Page.class, SubscriberRow.class);
     }

@@ -97,14 +97,14 @@ final class CatalogRoutes {
 
     void addTo(Routes routes) {
         routes.under("/v1/ns/catalog", Access.inspect(Subject.NAMESPACE))
-                .get("/services", listOperation(routes))
+                .get("/services", listOperation())
                 .with(Access.inspect(Subject.SERVICE))
                 .get("/service", detailOperation())
                 .get("/instances", instancesOperation());
     }
 
-    private Operation listOperation(Routes routes) {
-        return Operation.of("Returns a page of the services of a namespace.", routes.limited(this::list))
+    private Operation listOperation() {
+        return Operation.of("Returns a page of the services of a namespace.", this::list)
                 .params(ServiceNames.NAMESPACE, FILTER, ServiceParams.WITH_INSTANCES, SERVICE_PAGING)
                 .returnsBare(ServiceList.class)
                 .returnsBare(ListedService[].class);

@@ -3,6 +3,7 @@ package io.registry.server.api.naming;
 import io.registry.api.model.ServiceKey;
 import io.registry.server.core.command.ServiceOperator;
 import io.registry.server.http.Access;
+import io.registry.server.http.Cost;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Operation;
 import io.registry.server.http.Param;
@@ -33,7 +34,7 @@ final class ClusterRoutes {
         routes.under("/v1/ns", Checkers.ACCESS)
                 .put("/cluster", updateOperation())
                 .with(Access.ANY_USER)
-                .get("/health/checkers", checkersOperation());
+                .get("/health/checkers", checkersOperation().costing(Cost.SMALL));
         routes.under(List.of("/v1/ns/health", "/v1/ns/health/instance"), Access.operate(Subject.SERVICE))
                 .put("", setHealthOperation());
     }

@@ -9,8 +9,8 @@ import io.registry.server.core.query.Paging;
 import io.registry.server.http.Access;
 import io.registry.server.http.AddressSearch;
 import io.registry.server.http.Audit;
+import io.registry.server.http.Cost;
 import io.registry.server.http.Expiry;
-import io.registry.server.http.Handler;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Operation;
 import io.registry.server.http.PageBody;
@@ -84,18 +84,17 @@ final class DrainRoutes {
 
     void addTo(Routes routes) {
         routes.under("/v3/admin/ns/drain", Access.operate(Subject.ALL).audited(Audit.BY_HANDLER))
-                .put("", startOperation(routes))
+                .put("", startOperation())
                 .delete("", removeOperation())
                 .with(Access.inspect(Subject.ALL))
-                .get("/preview", previewOperation(routes))
-                .get("/list", listOperation(routes), Watch.LOCAL);
+                .get("/preview", previewOperation())
+                .get("/list", listOperation(), Watch.LOCAL);
     }
 
-    private Operation startOperation(Routes routes) {
-        // Only a client target needs a scan. The drain of an address must not wait behind those of others.
-        Handler scanning = routes.limited(this::start);
-        Handler start = call -> call.params().sent(CLIENT) == null ? start(call) : scanning.handle(call);
-        return Operation.of("Takes an address, a network, a zone or a client out of traffic in all services.", start)
+    private Operation startOperation() {
+        return Operation.of(
+                        "Takes an address, a network, a zone or a client out of traffic in all services.", this::start)
+                .costing(Cost.URGENT)
                 .params(TARGET, Expiry.AT, Expiry.AFTER)
                 .returns(DrainRow.class);
     }
@@ -109,6 +108,7 @@ final class DrainRoutes {
 
     private Operation removeOperation() {
         return Operation.of("Ends a drain, and returns whether there was one.", this::remove)
+                .costing(Cost.URGENT)
                 .params(TARGET, ID)
                 .returns(Boolean.class);
     }
@@ -124,8 +124,10 @@ final class DrainRoutes {
         return RecordJson.success(removed.isPresent());
     }
 
-    private Operation previewOperation(Routes routes) {
-        return Operation.of("Counts what a drain would affect.", routes.limited(this::preview))
+    private Operation previewOperation() {
+        return Operation.of("Counts what a drain would affect.", this::preview)
+                .costing(call -> urgent(
+                        call.params().sent(NETWORK) == null && call.params().sent(ZONE) == null))
                 .params(TARGET)
                 .returns(DrainPreview.class);
     }
@@ -139,8 +141,9 @@ final class DrainRoutes {
                 new DrainPreview(preview.instances(), preview.services(), preview.emptiedCount(), emptied));
     }
 
-    private Operation listOperation(Routes routes) {
-        return Operation.of("Lists the drains.", routes.limited(this::list))
+    private Operation listOperation() {
+        return Operation.of("Lists the drains.", this::list)
+                .costing(call -> urgent(call.params().sent(LISTED_IP) != null))
                 .params(LISTED_IP, SearchTerms.PARAM, SORT, PAGING)
                 .returns(Page.class, DrainRow.class);
     }
@@ -160,6 +163,10 @@ final class DrainRoutes {
                 .toList();
         return RecordJson.success(
                 PageBody.rows(paging.of(SortOrder.apply(params.get(SORT), found, COLUMNS)), DrainRoutes::row));
+    }
+
+    private static Cost urgent(boolean isNarrow) {
+        return isNarrow ? Cost.URGENT : Cost.URGENT_SCAN;
     }
 
     private static DrainRow row(Drain drain) {

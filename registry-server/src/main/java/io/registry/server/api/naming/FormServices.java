@@ -7,6 +7,7 @@ import io.registry.server.core.model.naming.ClusterConfig;
 import io.registry.server.core.model.naming.ServiceMetadata;
 import io.registry.server.core.service.ServiceView;
 import io.registry.server.http.Access;
+import io.registry.server.http.Cost;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.NacosDialect;
 import io.registry.server.http.Operation;
@@ -31,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 /** The calls about services, clusters and health that v2 and v3 have in common. */
 final class FormServices {
 
+    private static final int FEW_CLUSTERS = 16;
     private static final Param.Given<Boolean> EPHEMERAL = Param.bool(
                     "ephemeral", "Whether the service is for ephemeral instances.")
             .orElse(false);
@@ -131,8 +133,14 @@ final class FormServices {
         return Operation.of(
                         "Returns the settings of a service and its clusters.",
                         call -> detail(call, version == NacosDialect.V2))
+                .costing(call -> costOfDetail(services.detail(call.params().get(ServiceNames.SERVICE_ARGUMENT))))
                 .params(ServiceNames.SERVICE_ARGUMENT, WITH_EMPTY_CLUSTERS)
                 .returns(ServiceDetail.class);
+    }
+
+    /** Each configured cluster may have as much metadata as its service. */
+    static Cost costOfDetail(ServiceView view) {
+        return view.configuredClusters().size() > FEW_CLUSTERS ? Cost.SCAN : Cost.SMALL;
     }
 
     private Response detail(HttpCall call, boolean v2) {

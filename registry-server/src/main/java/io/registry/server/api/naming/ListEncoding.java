@@ -6,9 +6,10 @@ import io.registry.server.http.HttpCall;
 import io.registry.server.http.Response;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.locks.ReentrantLock;
 
 /** Puts the shared instances of a list into a response, compressed if the caller accepts that and it pays. */
-record ListEncoding(boolean compresses) {
+final class ListEncoding {
 
     /** The middle of a response that has no instances yet. */
     static final byte[] GAP = {};
@@ -21,8 +22,33 @@ record ListEncoding(boolean compresses) {
      */
     private static final String HEADER_OF_SDKS = "gzip,deflate,sdch";
 
+    /** The number of threads bounds the memory for encoding lists up to this size. */
+    private static final int SHORT_BYTES_MAX = 64 * 1024;
+
+    private final boolean compresses;
+
+    /** Held to encode a longer list. After a change, each of its readers would otherwise make a copy. */
+    private final ReentrantLock encoding = new ReentrantLock();
+
+    ListEncoding(boolean compresses) {
+        this.compresses = compresses;
+    }
+
     Response fill(HttpCall call, Response around, ServicePayload instances) {
-        Deflated deflated = compresses && inflates(call) ? instances.deflated() : null;
+        boolean compressed = compresses && inflates(call);
+        if (instances.length() <= SHORT_BYTES_MAX || instances.isEncoded(compressed)) {
+            return fill(around, instances, compressed);
+        }
+        encoding.lock();
+        try {
+            return fill(around, instances, compressed);
+        } finally {
+            encoding.unlock();
+        }
+    }
+
+    private static Response fill(Response around, ServicePayload instances, boolean compressed) {
+        Deflated deflated = compressed ? instances.deflated() : null;
         if (deflated == null) {
             return Response.json(around.head(), instances.hosts(), around.tail());
         }

@@ -84,7 +84,7 @@ final class OverrideRoutes {
                 .put("", setOperation())
                 .delete("", removeOperation())
                 .with(Access.inspect(Subject.SERVICE))
-                .get("/list", listOperation(routes), Watch.LOCAL);
+                .get("/list", listOperation(), Watch.LOCAL);
     }
 
     private Operation setOperation() {
@@ -114,8 +114,8 @@ final class OverrideRoutes {
         return RecordJson.success(call.await(overrides.remove(params.get(ServiceNames.SERVICE), params.get(TARGET))));
     }
 
-    private Operation listOperation(Routes routes) {
-        return Operation.of("Lists the overrides of a service, or else of the namespace.", routes.limited(this::list))
+    private Operation listOperation() {
+        return Operation.of("Lists the overrides of a service, or else of the namespace.", this::list)
                 .params(ServiceNames.NAME, ServiceNames.SERVICE, LISTED_IP, SearchTerms.PARAM, SORT, PAGING)
                 .returns(Page.class, OverrideRow.class);
     }

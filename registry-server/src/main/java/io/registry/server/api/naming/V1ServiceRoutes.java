@@ -14,6 +14,7 @@ import io.registry.server.core.query.Page;
 import io.registry.server.core.query.Paging;
 import io.registry.server.core.service.ServiceView;
 import io.registry.server.http.Access;
+import io.registry.server.http.Cost;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Operation;
 import io.registry.server.http.PageBody;
@@ -39,6 +40,7 @@ import org.jspecify.annotations.Nullable;
 public final class V1ServiceRoutes {
 
     private static final Param.Given<Float> REQUIRED_THRESHOLD = ServiceParams.THRESHOLD.required();
+    private static final int FEW_NAMES = 2_000;
     private static final ParamGroup<Paging> PAGING =
             PageParams.of(PageParams.NUMBER.required(), PageParams.SIZE.required());
     private static final Param<String> ANY_NAMESPACE = Param.text("namespaceId", "The namespace; without it, all.");
@@ -102,11 +104,11 @@ public final class V1ServiceRoutes {
                 .with(Access.inspect(Subject.GROUP))
                 .get("/list", listOperation())
                 .with(Access.inspect(Subject.NAMESPACE_OR_ALL))
-                .get("/names", namesOperation(routes))
+                .get("/names", namesOperation())
                 .with(Access.inspect(Subject.NAMESPACE))
-                .get("/subscribers", subscribersOperation(routes))
+                .get("/subscribers", subscribersOperation())
                 .with(Access.ANY_USER)
-                .get("/selector/types", selectorTypesOperation());
+                .get("/selector/types", selectorTypesOperation().costing(Cost.SMALL));
     }
 
     private static Operation selectorTypesOperation() {
@@ -168,6 +170,8 @@ public final class V1ServiceRoutes {
 
     private Operation detailOperation() {
         return Operation.of("Returns the settings of a service and its clusters.", this::detail)
+                .costing(call ->
+                        FormServices.costOfDetail(services.detail(call.params().get(ServiceParams.V1_SERVICE))))
                 .params(ServiceParams.V1_SERVICE)
                 .returnsBare(V1Service.class);
     }
@@ -192,8 +196,20 @@ public final class V1ServiceRoutes {
 
     private Operation listOperation() {
         return Operation.of("Returns a page of the names of a group's services.", this::list)
+                .costing(call -> costOfNames(call, discovery))
                 .params(ServiceNames.NAMESPACE, ServiceNames.GROUP, PAGING)
                 .returnsBare(V1ServiceNames.class);
+    }
+
+    /** Clients ask for all names in one page, which is a scan only in a large group. */
+    static Cost costOfNames(HttpCall call, Discovery discovery) {
+        Params params = call.params();
+        boolean isLarge = params.get(PageParams.SIZE.orElse(0)) > FEW_NAMES
+                && discovery
+                                .keys(params.get(ServiceNames.NAMESPACE), params.get(ServiceNames.GROUP))
+                                .size()
+                        > FEW_NAMES;
+        return isLarge ? Cost.SCAN : Cost.SMALL;
     }
 
     private Response list(HttpCall call) {
@@ -206,8 +222,9 @@ public final class V1ServiceRoutes {
         return RecordJson.bare(new V1ServiceNames(names.totalCount(), names.pageItems()));
     }
 
-    private Operation namesOperation(Routes routes) {
-        return Operation.of("Lists the names of services by namespace.", routes.limited(this::names))
+    private Operation namesOperation() {
+        return Operation.of("Lists the names of services by namespace.", this::names)
+                .costing(Cost.SCAN)
                 .params(ANY_NAMESPACE, EXPRESSION)
                 .returnsBare(NamesByNamespace.class);
     }
@@ -241,10 +258,10 @@ public final class V1ServiceRoutes {
         body.endObject();
     }
 
-    private Operation subscribersOperation(Routes routes) {
+    private Operation subscribersOperation() {
         return Operation.of(
                         "Lists the subscribers of the services whose group and name contain the given ones.",
-                        routes.limited(this::subscribers))
+                        this::subscribers)
                 .params(ServiceParams.V1_SERVICE, SubscriberList.EVERYWHERE, SUBSCRIBER_PAGING)
                 .returnsBare(V1Subscribers.class);
     }

@@ -4,11 +4,13 @@ import io.registry.api.error.RegistryException;
 import io.registry.server.auth.AccessPolicy;
 import io.registry.server.http.Access;
 import io.registry.server.http.AuthFilter;
+import io.registry.server.http.Cost;
 import io.registry.server.http.ErrorPage;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.NacosDialect;
 import io.registry.server.http.Params;
-import io.registry.server.http.Response;
+import io.registry.server.http.Permits;
+import io.registry.server.http.RejectedRequest;
 import jakarta.servlet.Filter;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ServletException;
@@ -36,8 +38,10 @@ public final class ActuatorGuard implements Filter {
             Set.of("/actuator/health", "/actuator/health/liveness", "/actuator/health/readiness");
 
     private final AuthFilter auth;
+    private final Permits permits;
 
-    public ActuatorGuard(AuthFilter auth) {
+    public ActuatorGuard(AuthFilter auth, Permits permits) {
+        this.permits = permits;
         this.auth = auth;
     }
 
@@ -46,11 +50,15 @@ public final class ActuatorGuard implements Filter {
             throws IOException, ServletException {
         HttpServletRequest request = (HttpServletRequest) servletRequest;
         HttpServletResponse response = (HttpServletResponse) servletResponse;
-        Response refusal = refusal(request);
-        if (refusal == null) {
+        Permits.Permit permit;
+        try {
+            permit = admit(request);
+        } catch (RejectedRequest e) {
+            ResponseWriter.write(e.response(), response);
+            return;
+        }
+        try (permit) {
             chain.doFilter(request.getMethod().equals("OPTIONS") ? asGet(request) : request, response);
-        } else {
-            ResponseWriter.write(refusal, response);
         }
     }
 
@@ -64,11 +72,12 @@ public final class ActuatorGuard implements Filter {
         };
     }
 
-    private @Nullable Response refusal(HttpServletRequest request) {
+    /** Returns no permit for a health path. */
+    private Permits.@Nullable Permit admit(HttpServletRequest request) {
         String uri = request.getRequestURI();
         String path = RequestPath.below(uri, request.getContextPath().length());
         if (path == null) {
-            return ErrorPage.of(400, RequestPath.MALFORMED, uri);
+            throw new RejectedRequest(ErrorPage.of(400, RequestPath.MALFORMED, uri));
         }
         if (OPEN.contains(path)) {
             return null;
@@ -83,9 +92,12 @@ public final class ActuatorGuard implements Filter {
             AccessPolicy.Decision decision = auth.decide(Access.METRICS, call);
             request.setAttribute(CALLER, decision.principal());
             String why = decision.refusal();
-            return why == null ? null : ErrorPage.of(403, why, uri);
+            if (why != null) {
+                throw new RejectedRequest(ErrorPage.of(403, why, uri));
+            }
+            return permits.take(Cost.URGENT, call.by(decision.principal()).origin());
         } catch (RegistryException e) {
-            return NacosDialect.V1.error(e.code(), e.getMessage());
+            throw new RejectedRequest(NacosDialect.V1.error(e.code(), e.getMessage()));
         }
     }
 }

@@ -8,13 +8,14 @@ import io.registry.server.core.event.Failures;
 import io.registry.server.core.model.Fault;
 import io.registry.server.http.AuthFilter;
 import io.registry.server.http.CallListener;
+import io.registry.server.http.Cost;
 import io.registry.server.http.Dialect;
-import io.registry.server.http.Handler;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.LongPollHandler;
 import io.registry.server.http.Mount;
 import io.registry.server.http.MultipartForm;
 import io.registry.server.http.Params;
+import io.registry.server.http.Permits;
 import io.registry.server.http.RejectedRequest;
 import io.registry.server.http.Response;
 import io.registry.server.http.Route;
@@ -28,9 +29,15 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,7 +47,8 @@ import org.slf4j.LoggerFactory;
  * order, and runs the handler. All that differs between protocols comes from the {@link Mount} of the path.
  *
  * <p>Late bodies are read, and long responses written, without a thread. Callers that leave short responses unread hold
- * only the few threads that {@link BlockedWrites} allows.
+ * only the few threads that {@link BlockedWrites} allows. No handler runs without one of the {@link Permits}, and a call
+ * waits for that without a thread too.
  *
  * <p><b>Threading</b>: thread-safe.
  */
@@ -57,6 +65,7 @@ public final class ApiServlet extends HttpServlet {
     private final transient BodyBudget bodies;
     private final transient HttpCapacity capacity;
     private final transient ResponseBudget answers;
+    private final transient ResponseBudget urgentAnswers;
     private final transient ResponseBudget reservedAnswers;
 
     public ApiServlet(Routes routes, AuthFilter auth, BodyBudget bodies, HttpCapacity capacity) {
@@ -66,6 +75,7 @@ public final class ApiServlet extends HttpServlet {
         this.bodies = bodies;
         this.capacity = capacity;
         this.answers = bodies.newResponseBudget(false, capacity.connections()::nanos);
+        this.urgentAnswers = bodies.newResponseBudget(false, capacity.connections()::nanos);
         this.reservedAnswers = bodies.newResponseBudget(true, capacity.connections()::nanos);
     }
 
@@ -95,16 +105,65 @@ public final class ApiServlet extends HttpServlet {
         Response response = route != null && route.handler() instanceof StreamHandler.Streaming streaming
                 ? stream(exchange, route, streaming.handler())
                 : readAndRespond(exchange);
-        CompletionStage<Response> poll = exchange.poll;
-        if (poll != null) {
-            awaitPoll(exchange, poll, request.startAsync(request, servlet));
+        if (exchange.poll != null || exchange.rest != null) {
+            goOn(exchange, null, request.startAsync(request, servlet));
         } else if (response != null) {
-            ResponseWriter.write(response, answers(exchange), exchange.dialect(), request, servlet);
+            ResponseWriter.write(response, answers(exchange), exchange.dialect(), request, servlet, exchange::release);
         }
     }
 
     private ResponseBudget answers(Exchange exchange) {
-        return capacity.paths().contains(exchange.uri) ? reservedAnswers : answers;
+        if (capacity.paths().contains(exchange.uri)) {
+            return reservedAnswers;
+        }
+        return exchange.isUrgent ? urgentAnswers : answers;
+    }
+
+    /** Waits for what an asynchronous request still needs, or else answers it. */
+    private void goOn(Exchange exchange, @Nullable Response response, AsyncContext async) {
+        Supplier<@Nullable Response> rest = exchange.rest;
+        if (rest != null) {
+            exchange.rest = null;
+            awaitPermit(exchange, rest, async);
+            return;
+        }
+        try {
+            CompletionStage<Response> poll = exchange.poll;
+            if (poll != null) {
+                awaitPoll(exchange, poll, async);
+            } else if (response == null) {
+                async.complete();
+            } else {
+                ResponseWriter.writeLater(response, answers(exchange), exchange.dialect(), async);
+            }
+        } finally {
+            exchange.release();
+        }
+    }
+
+    private void awaitPermit(Exchange exchange, Supplier<@Nullable Response> rest, AsyncContext async) {
+        AtomicInteger resumed = capacity.counters().resumed;
+        Runnable resume = () -> {
+            try {
+                goOn(exchange, rest.get(), async);
+            } catch (IllegalStateException e) {
+                log.debug("request not answered, the caller has disconnected", e);
+            } finally {
+                exchange.release();
+                resumed.decrementAndGet();
+            }
+        };
+        async.setTimeout(0);
+        var unused = Objects.requireNonNull(exchange.permit).outcome().thenRun(() -> {
+            resumed.incrementAndGet();
+            try {
+                async.start(resume);
+            } catch (IllegalStateException | RejectedExecutionException e) {
+                resumed.decrementAndGet();
+                exchange.release();
+                log.debug("request dropped, the caller has disconnected or the server is stopping", e);
+            }
+        });
     }
 
     /** Tomcat decodes and normalizes the URI again to find the context path in it, which only an unusual one needs. */
@@ -162,7 +221,8 @@ public final class ApiServlet extends HttpServlet {
 
     private @Nullable Response stream(Exchange exchange, Route route, HttpCall call, StreamHandler handler)
             throws IOException {
-        try {
+        Permits.Permit permit = capacity.permits().take(Cost.URGENT, call.origin());
+        try (permit) {
             Response response = handler.stream(exchange.request, exchange.servlet);
             listener.answered(route.access(), call, response == null ? Response.OK : response);
             return response;
@@ -233,31 +293,45 @@ public final class ApiServlet extends HttpServlet {
         AsyncBodyReader.begin(async, in, body, problem -> {
             Response response =
                     problem == null ? body.handle(bytes -> respond(exchange, bytes)) : broken(exchange, problem);
-            CompletionStage<Response> poll = exchange.poll;
-            if (poll != null) {
-                awaitPoll(exchange, poll, async);
-            } else if (response == null) {
-                async.complete();
-            } else {
-                ResponseWriter.writeLater(response, answers(exchange), exchange.dialect(), async);
-            }
+            goOn(exchange, response, async);
         });
     }
 
-    /** Returns the response, or null after starting a long poll. */
+    /** Returns the response, or null if the call waits for a permit or is a long poll. */
     private @Nullable Response respond(Exchange exchange, byte[] body) {
-        Route route = exchange.route;
-        if (route == null || !(route.handler() instanceof LongPollHandler.Adapter longPoll)) {
-            return respondNow(exchange, body, Route::handler);
+        try {
+            return guarded(exchange, () -> admit(exchange, body));
+        } finally {
+            exchange.forgetBody();
         }
-        Response refusal = respondNow(exchange, body, served -> call -> {
-            exchange.poll = begin(longPoll.handler(), call);
-            return Response.OK;
-        });
-        if (exchange.poll == null) {
-            exchange.poll = longPoll.handler().refused(refusal);
+    }
+
+    /** Turns the failure of a step into a response. A long poll sends even that later. */
+    private @Nullable Response guarded(Exchange exchange, Supplier<@Nullable Response> step) {
+        Response response;
+        try {
+            response = step.get();
+        } catch (RejectedRequest e) {
+            response = e.response();
+        } catch (RegistryException e) {
+            Response error = e.code() == ErrorCode.FORBIDDEN
+                    ? exchange.denied(true, String.valueOf(e.getMessage()))
+                    : exchange.dialect().error(e.code(), explained(exchange, e));
+            response = error.because(Fault.of(e));
+        } catch (RuntimeException e) {
+            log.error("request failed, answered with 500: {} {}", exchange.method(), exchange.path, e);
+            response = exchange.dialect().error(ErrorCode.INTERNAL, "server error");
+        } finally {
+            exchange.call = null;
         }
-        return null;
+        if (response == null || exchange.poll != null) {
+            return null;
+        }
+        if (exchange.route != null && exchange.route.handler() instanceof LongPollHandler.Adapter longPoll) {
+            exchange.poll = longPoll.handler().refused(response);
+            return null;
+        }
+        return response;
     }
 
     private CompletionStage<Response> begin(LongPollHandler handler, HttpCall call) {
@@ -271,7 +345,7 @@ public final class ApiServlet extends HttpServlet {
         }
     }
 
-    private Response respondNow(Exchange exchange, byte[] body, Function<Route, Handler> handler) {
+    private @Nullable Response admit(Exchange exchange, byte[] body) {
         Dialect dialect = exchange.dialect();
         Route route = exchange.route;
         String method = exchange.method();
@@ -286,50 +360,39 @@ public final class ApiServlet extends HttpServlet {
             auth.deniedPreflight(exchange.path, exchange.request::getHeader, exchange.request.getRemoteAddr(), why);
             return Response.bare(403, why);
         }
-        HttpCall call = null;
-        try {
-            Response closed = exchange.mount.gate().refusal(method, exchange.uri, exchange.path);
-            if (closed != null) {
-                return closed;
-            }
-            exchange.mount.dialect().checkFirst(exchange.uri, () -> exchange.params(body));
-            if (route == null) {
-                return dialect.unknown(
-                        method, exchange.uri, routes.at(exchange.path).keySet());
-            }
-            call = admitted(exchange, route, exchange.call(route, body));
-            String type = RequestBody.type(exchange.request);
-            Response unread = type == null || RequestBody.isRead(exchange.request, dialect, route)
-                    ? null
-                    : dialect.otherBody(type);
-            if (unread != null) {
-                exchange.refusedUnread(exchange.mount, "Content-Type: " + type);
-                return unread;
-            }
-            dialect.checkFormats(call);
-            Response response = handle(route, handler.apply(route), call);
-            if (call.laterResponse() != null) {
-                exchange.poll = call.laterResponse();
-            }
-            listener.answered(route.access(), call, response);
-            return response;
-        } catch (RejectedRequest e) {
-            return e.response();
-        } catch (RegistryException e) {
-            Response error = e.code() == ErrorCode.FORBIDDEN
-                    ? exchange.denied(true, String.valueOf(e.getMessage()))
-                    : dialect.error(e.code(), explained(exchange, call, e));
-            return error.because(Fault.of(e));
-        } catch (RuntimeException e) {
-            log.error("request failed, answered with 500: {} {}", method, exchange.path, e);
-            return dialect.error(ErrorCode.INTERNAL, "server error");
-        } finally {
-            exchange.forgetBody();
+        Response closed = exchange.mount.gate().refusal(method, exchange.uri, exchange.path);
+        if (closed != null) {
+            return closed;
         }
+        exchange.mount.dialect().checkFirst(exchange.uri, () -> exchange.params(body));
+        if (route == null) {
+            return dialect.unknown(
+                    method, exchange.uri, routes.at(exchange.path).keySet());
+        }
+        HttpCall call = admitted(exchange, route, exchange.call(route, body));
+        String type = RequestBody.type(exchange.request);
+        Response unread =
+                type == null || RequestBody.isRead(exchange.request, dialect, route) ? null : dialect.otherBody(type);
+        if (unread != null) {
+            exchange.refusedUnread(exchange.mount, "Content-Type: " + type);
+            return unread;
+        }
+        dialect.checkFormats(call);
+        Cost cost = route.cost(call);
+        Permits.Permit permit = capacity.permits().request(cost, call.origin(), body.length);
+        exchange.permit = permit;
+        exchange.isUrgent = cost.isUrgent();
+        if (permit.outcome().isDone()) {
+            return handle(exchange, route, call, cost, permit);
+        }
+        exchange.copyHeaders();
+        exchange.rest = () -> guarded(exchange, () -> handle(exchange, route, call, cost, permit));
+        return null;
     }
 
     /** Explains that a parameter may be missing because the body is not a form. */
-    private static String explained(Exchange exchange, @Nullable HttpCall call, RegistryException refusal) {
+    private static String explained(Exchange exchange, RegistryException refusal) {
+        HttpCall call = exchange.call;
         String text = String.valueOf(refusal.getMessage());
         boolean notAForm = exchange.dialect().bodyTypes().contains(Dialect.FORM) && !exchange.hasForm;
         boolean unread = notAForm && (call == null || !call.wasReadAsJson());
@@ -344,9 +407,14 @@ public final class ApiServlet extends HttpServlet {
                         + " (expected: application/x-www-form-urlencoded, or all of it in the address)";
     }
 
-    private Response handle(Route route, Handler handler, HttpCall call) {
+    private Response handle(Exchange exchange, Route route, HttpCall call, Cost cost, Permits.Permit permit) {
+        exchange.call = call;
+        Response response;
         try {
-            return handler.handle(call);
+            permit.check();
+            response = route.handler() instanceof LongPollHandler.Adapter longPoll
+                    ? call.respondLater(begin(longPoll.handler(), call))
+                    : route.handler().handle(call);
         } catch (RegistryException e) {
             if (e.code() == ErrorCode.FORBIDDEN) {
                 auth.deniedByHandler(route.access(), call, String.valueOf(e.getMessage()));
@@ -354,7 +422,15 @@ public final class ApiServlet extends HttpServlet {
                 listener.failed(route.access(), call, e.code());
             }
             throw e;
+        } finally {
+            // A write can wait for its reader. That takes a thread, but must not hold up the scans of others.
+            if (cost.isScan()) {
+                permit.close();
+            }
         }
+        exchange.poll = call.laterResponse();
+        listener.answered(route.access(), call, response);
+        return response;
     }
 
     /**
@@ -412,8 +488,19 @@ public final class ApiServlet extends HttpServlet {
         /** The pending response of a long poll, or of a call that responds later; otherwise null. */
         private @Nullable CompletionStage<Response> poll;
 
+        /** Set while the handler runs. */
+        private @Nullable HttpCall call;
+
+        private HttpCall.Headers headers;
+        private Permits.@Nullable Permit permit;
+        private boolean isUrgent;
+
+        /** What remains to be done for a call that must wait for its permit; otherwise null. */
+        private @Nullable Supplier<@Nullable Response> rest;
+
         Exchange(HttpServletRequest request, HttpServletResponse servlet, String uri, String path, Routes routes) {
             this.request = request;
+            this.headers = request::getHeader;
             this.servlet = servlet;
             this.uri = uri;
             this.path = path;
@@ -454,10 +541,23 @@ public final class ApiServlet extends HttpServlet {
 
         HttpCall call(Route route, byte[] body) {
             HttpCall call = new HttpCall(
-                            method(), path, params(body), request::getHeader, ForwardedFor.addressOf(request))
+                            method(), path, params(body), name -> headers.header(name), ForwardedFor.addressOf(request))
                     .on(route);
             byte[] content = hasForm ? file : body;
             return content.length == 0 ? call : call.with(content);
+        }
+
+        /** Tomcat recycles a request whose caller has gone, even while its handler runs and is audited. */
+        void copyHeaders() {
+            Map<String, String> copy = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+            Collections.list(request.getHeaderNames()).forEach(name -> copy.put(name, request.getHeader(name)));
+            headers = copy::get;
+        }
+
+        void release() {
+            if (permit != null) {
+                permit.close();
+            }
         }
 
         /** The exchange stays while a poll waits or a response is unread, and no budget counts its body by then. */

@@ -26,7 +26,7 @@ public class ExtraConnector extends Connector {
         PrefixAlias.install(this, extra.contextPath(), contextPath, extra.prefixes());
         ReservedPaths paths = main.paths().moved(contextPath, extra.contextPath());
         ((TomcatProtocol) getProtocolHandler())
-                .limit(new HttpCapacity(main.connections(), main.counters(), paths, main.reserve()));
+                .limit(new HttpCapacity(main.connections(), main.counters(), paths, main.reserve(), main.permits()));
     }
 
     private boolean serves(String uri) {

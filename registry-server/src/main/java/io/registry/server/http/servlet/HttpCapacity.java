@@ -1,5 +1,6 @@
 package io.registry.server.http.servlet;
 
+import io.registry.server.http.Permits;
 import java.util.concurrent.Executor;
 
 /**
@@ -7,4 +8,5 @@ import java.util.concurrent.Executor;
  *
  * @param reserve runs their requests while clients occupy all of Tomcat's threads
  */
-public record HttpCapacity(HttpConnections connections, HttpCounters counters, ReservedPaths paths, Executor reserve) {}
+public record HttpCapacity(
+        HttpConnections connections, HttpCounters counters, ReservedPaths paths, Executor reserve, Permits permits) {}

@@ -36,7 +36,7 @@ public final class HttpConnections {
         BODY,
         /** The client, to read the response. */
         SENDING,
-        /** The server: a long poll or a stream, which have limits of their own. */
+        /** The server: a long poll, a stream or a wait for a permit, which have limits of their own. */
         HELD
     }
 
@@ -71,6 +71,11 @@ public final class HttpConnections {
     /** Estimates the memory of their buffers. */
     public long bytes() {
         return locked(() -> bytes);
+    }
+
+    /** Returns whether the requests that cannot be evicted leave only an eighth of the port to others. */
+    public boolean isMostlyHeld() {
+        return locked(() -> count - waiting.size()) > limits.requests() * 7L / 8;
     }
 
     private long locked(LongSupplier value) {

@@ -1,5 +1,6 @@
 package io.registry.server.http.servlet;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 
 /** Counts how often the HTTP port has reached each of its limits. Thread-safe. */
@@ -22,4 +23,7 @@ public final class HttpCounters {
 
     /** Rejected change streams. */
     public final LongAdder streams = new LongAdder();
+
+    /** Not a limit: the requests that have waited for a permit, and now have one of Tomcat's threads or wait for one. */
+    final AtomicInteger resumed = new AtomicInteger();
 }

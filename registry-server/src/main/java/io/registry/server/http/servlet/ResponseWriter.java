@@ -33,14 +33,20 @@ final class ResponseWriter implements WriteListener {
     private final AsyncContext async;
     private final ServletOutputStream out;
     private final ResponseBudget.Reservation memory;
+    private final Runnable written;
     private final byte[][] parts;
     private final @Nullable DirectConnection direct;
     private int part;
     private int offset;
 
     private ResponseWriter(
-            AsyncContext async, ServletOutputStream out, Response response, ResponseBudget.Reservation memory) {
+            AsyncContext async,
+            ServletOutputStream out,
+            Response response,
+            ResponseBudget.Reservation memory,
+            Runnable written) {
         this.async = async;
+        this.written = written;
         this.out = out;
         this.memory = memory;
         this.parts = response.parts();
@@ -51,18 +57,30 @@ final class ResponseWriter implements WriteListener {
                 !head && request.getServletConnection() instanceof DirectConnection connection ? connection : null;
     }
 
-    /** Answers a request that is not yet asynchronous. A long response that exceeds the budget becomes an error. */
+    /**
+     * Answers a request that is not yet asynchronous. A long response that exceeds the budget becomes an error.
+     *
+     * @param written runs at least once, when the thread has written all that it can; that may be after this has returned
+     */
     static void write(
             Response response,
             ResponseBudget budget,
             Dialect dialect,
             HttpServletRequest request,
-            HttpServletResponse servlet)
+            HttpServletResponse servlet,
+            Runnable written)
             throws IOException {
-        if (response.length() > SHORT_BYTES_MAX) {
-            writeLater(response, budget, dialect, request.startAsync(request, servlet));
-        } else {
-            write(response, servlet);
+        boolean goesOn = false;
+        try {
+            if (response.length() > SHORT_BYTES_MAX) {
+                goesOn = writeLong(response, budget, dialect, request.startAsync(request, servlet), written);
+            } else {
+                write(response, servlet);
+            }
+        } finally {
+            if (!goesOn) {
+                written.run();
+            }
         }
     }
 
@@ -88,14 +106,8 @@ final class ResponseWriter implements WriteListener {
     static void writeLater(Response response, ResponseBudget budget, Dialect dialect, AsyncContext async) {
         if (response.length() <= SHORT_BYTES_MAX) {
             writeNow(response, async);
-            return;
-        }
-        ResponseBudget.Reservation memory = budget.take(response, Reader.of(async.getRequest()));
-        if (memory != null) {
-            writeLong(response, memory, async);
         } else {
-            String text = "responses in flight: " + budget.bytesMax() + " bytes (expected: fewer, try again later)";
-            writeNow(dialect.error(ErrorCode.OVER_LIMIT, text), async);
+            writeLong(response, budget, dialect, async, () -> {});
         }
     }
 
@@ -108,23 +120,41 @@ final class ResponseWriter implements WriteListener {
         async.complete();
     }
 
-    private static void writeLong(Response response, ResponseBudget.Reservation memory, AsyncContext async) {
+    /** Returns whether a listener goes on with it. */
+    private static boolean writeLong(
+            Response response, ResponseBudget budget, Dialect dialect, AsyncContext async, Runnable written) {
+        ResponseBudget.Reservation memory = budget.take(response, Reader.of(async.getRequest()));
+        if (memory == null) {
+            String text = "responses in flight: " + budget.bytesMax() + " bytes (expected: fewer, try again later)";
+            writeNow(dialect.error(ErrorCode.OVER_LIMIT, text), async);
+            return false;
+        }
         HttpServletResponse servlet = (HttpServletResponse) async.getResponse();
         try {
             start(response, servlet);
             ServletOutputStream out = servlet.getOutputStream();
             // Only the connection's write timeout, or the budget, ends a slow response.
             async.setTimeout(0);
-            out.setWriteListener(new ResponseWriter(async, out, response, memory));
+            out.setWriteListener(new ResponseWriter(async, out, response, memory, written));
+            return true;
         } catch (IOException e) {
             log.debug("response not sent", e);
             memory.release();
             async.complete();
+            return false;
         }
     }
 
     @Override
     public void onWritePossible() throws IOException {
+        try {
+            writeWhileReady();
+        } finally {
+            written.run();
+        }
+    }
+
+    private void writeWhileReady() throws IOException {
         while (out.isReady()) {
             while (part < parts.length && offset == parts[part].length) {
                 part++;
@@ -159,6 +189,7 @@ final class ResponseWriter implements WriteListener {
     @Override
     public void onError(Throwable problem) {
         log.debug("response not sent", problem);
+        written.run();
         end();
     }
 

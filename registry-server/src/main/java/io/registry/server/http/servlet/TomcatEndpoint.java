@@ -198,7 +198,7 @@ final class TomcatEndpoint extends NioEndpoint {
             run(tracked, socket, event, false);
             return true;
         }
-        if (clientEvents.get() < getMaxThreads()) {
+        if (clientEvents.get() + capacity().counters().resumed.get() < getMaxThreads()) {
             return runAsClient(tracked, socket, event);
         }
         boolean reserved = tracked.lane == Lane.RESERVED || tracked.connection.isMember();

@@ -7,6 +7,7 @@ import io.registry.server.core.member.Members;
 import io.registry.server.core.member.PeerCall;
 import io.registry.server.core.query.Paging;
 import io.registry.server.http.Access;
+import io.registry.server.http.Cost;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Operation;
 import io.registry.server.http.PageParams;
@@ -91,13 +92,14 @@ public final class ReportRoutes {
 
     public void addTo(Routes routes) {
         routes.under("/v3/admin/core", Access.inspect(Subject.NAMESPACE_OR_ALL))
-                .get("/mirror", reportOperation(routes), Watch.ACROSS_MEMBERS);
+                .get("/mirror", reportOperation(), Watch.ACROSS_MEMBERS);
     }
 
-    private Operation reportOperation(Routes routes) {
+    private Operation reportOperation() {
         return Operation.of(
                         "Says what differs between the mirror's sides, who is on which, and whether it is safe to move.",
-                        routes.limitedAcrossMembers(this::report))
+                        this::report)
+                .costing(Cost.SCAN_ACROSS_MEMBERS)
                 .params(NAMESPACE, STATE, SIDE, SearchTerms.PARAM, PAGING)
                 .returns(Report.class);
     }

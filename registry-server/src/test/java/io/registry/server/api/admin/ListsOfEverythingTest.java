@@ -40,7 +40,6 @@ import io.registry.server.core.push.HttpSubscriptions;
 import io.registry.server.core.replication.ServiceRepair;
 import io.registry.server.core.service.ReferenceTime;
 import io.registry.server.core.service.Selection;
-import io.registry.server.http.Handler;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.NacosRoutes;
 import io.registry.server.http.Params;
@@ -55,11 +54,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -258,34 +252,5 @@ class ListsOfEverythingTest {
                 .isInstanceOf(RegistryException.class)
                 .hasMessage(
                         "bytes of this list: more than 100000 (expected: fewer, such as by namespaceId in the path)");
-    }
-
-    @Test
-    void targetsForPrometheusWaitForTheirTurn() throws Exception {
-        ExecutorService threads = Executors.newCachedThreadPool();
-        CountDownLatch go = new CountDownLatch(1);
-        CountDownLatch twoAreIn = new CountDownLatch(2);
-        Handler slow = routes.limited(call -> {
-            twoAreIn.countDown();
-            try {
-                assertThat(go.await(60, TimeUnit.SECONDS)).isTrue();
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-            return Response.OK;
-        });
-        HttpCall call = new HttpCall("GET", "/", Params.parse(null, new byte[0]), name -> null, "127.0.0.1");
-        Future<Response> first = threads.submit(() -> slow.handle(call));
-        Future<Response> second = threads.submit(() -> slow.handle(call));
-        assertThat(twoAreIn.await(60, TimeUnit.SECONDS)).isTrue();
-
-        assertThatThrownBy(() -> get("/prometheus", ""))
-                .isInstanceOf(RegistryException.class)
-                .hasMessageContaining("full scans in progress: 2");
-        go.countDown();
-        assertThat(first.get(60, TimeUnit.SECONDS)).isSameAs(Response.OK);
-        assertThat(second.get(60, TimeUnit.SECONDS)).isSameAs(Response.OK);
-        assertThat(text(get("/prometheus", ""))).isEqualTo("[]");
-        threads.shutdown();
     }
 }

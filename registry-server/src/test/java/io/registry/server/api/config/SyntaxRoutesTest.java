@@ -2,6 +2,7 @@ package io.registry.server.api.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.registry.server.http.Cost;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.NacosRoutes;
 import io.registry.server.http.Params;
@@ -40,7 +41,7 @@ class SyntaxRoutesTest {
                     .failsWithin(Duration.ZERO)
                     .withThrowableThat()
                     .withMessageContaining("texts waiting for a syntax check: too many");
-            assertThat(routes.limited(scan -> Response.OK).handle(call)).isSameAs(Response.OK);
+            assertThat(route.cost(call)).isEqualTo(Cost.SMALL);
         } finally {
             clock.complete(0L);
             threads.shutdownNow();

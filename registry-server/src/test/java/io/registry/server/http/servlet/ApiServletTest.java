@@ -8,6 +8,8 @@ import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.Principal;
 import io.registry.server.auth.Rule;
 import io.registry.server.console.LineStream;
+import io.registry.server.core.CoreFixture;
+import io.registry.server.diagnostics.HeldBack;
 import io.registry.server.http.Access;
 import io.registry.server.http.AuthFilter;
 import io.registry.server.http.CallListener;
@@ -20,6 +22,7 @@ import io.registry.server.http.NacosDialect;
 import io.registry.server.http.NacosRoutes;
 import io.registry.server.http.Operation;
 import io.registry.server.http.Param;
+import io.registry.server.http.Permits;
 import io.registry.server.http.Response;
 import io.registry.server.http.Routes;
 import io.registry.server.testkit.Await;
@@ -195,7 +198,8 @@ class ApiServletTest {
                         () -> System.nanoTime() + SKIPPED_NANOS.get()),
                 counters,
                 new ReservedPaths(List.of("/nacos/v1/ns/reserved"), List.of()),
-                RESERVE);
+                RESERVE,
+                new Permits(3, 1L << 30, () -> false, new HeldBack("here", new CoreFixture().time), System::nanoTime));
         TOMCAT.setConnector(connector(capacity));
         smallBuffers = connector(capacity);
         smallBuffers.setProperty("socket.txBufSize", "16384");

@@ -1,0 +1,27 @@
+package io.registry.server.http;
+
+/** What a call takes of a member. Each kind has {@link Permits} of its own, and waits for no other kind. */
+public enum Cost {
+    /** Takes a thread. The response is short, shared with other calls, in proportion to the request, or has a budget. */
+    SMALL,
+
+    /** Walks over much of the state, or builds a response that can be large. */
+    SCAN,
+
+    /** A scan that waits for other members, so that a slow member holds up no local scan. */
+    SCAN_ACROSS_MEMBERS,
+
+    /** A small call that probes, logins and drains need. It does not wait behind the other calls of its caller. */
+    URGENT,
+
+    /** A scan that a drain needs, or the console at its start. */
+    URGENT_SCAN;
+
+    public boolean isScan() {
+        return this != SMALL && this != URGENT;
+    }
+
+    public boolean isUrgent() {
+        return this == URGENT || this == URGENT_SCAN;
+    }
+}
