@@ -14,6 +14,7 @@ import io.registry.api.model.ServiceInfo;
 import io.registry.api.model.ServiceKey;
 import io.registry.api.model.ServicePage;
 import io.registry.api.select.InstanceSelector;
+import io.registry.client.cache.Selected;
 import io.registry.client.cache.ServiceView;
 import io.registry.client.redo.Failures;
 import io.registry.client.runtime.Outcome;
@@ -138,7 +139,7 @@ final class DefaultNamingService implements NamingService {
     @Override
     public List<Instance> getAllInstances(
             String serviceName, String groupName, List<String> clusters, boolean subscribe) {
-        return instances(service(serviceName, groupName), clusters, subscribe);
+        return selected(service(serviceName, groupName), clusters, subscribe).instances();
     }
 
     @Override
@@ -153,26 +154,31 @@ final class DefaultNamingService implements NamingService {
     @Override
     public List<Instance> selectInstances(
             String serviceName, String groupName, List<String> clusters, boolean healthy, boolean subscribe) {
-        return getAllInstances(serviceName, groupName, clusters, subscribe).stream()
-                .filter(instance -> instance.healthy() == healthy && instance.enabled() && instance.weight() > 0)
-                .toList();
+        Selected selected = selected(service(serviceName, groupName), clusters, subscribe);
+        return healthy
+                ? selected.healthy()
+                : selected.instances().stream()
+                        .filter(instance -> !instance.healthy() && instance.enabled() && instance.weight() > 0)
+                        .toList();
     }
 
     @Override
     public Instance selectOneHealthyInstance(
             String serviceName, String groupName, List<String> clusters, boolean subscribe) {
         ServiceKey service = service(serviceName, groupName);
-        return choose(service, clusters, instances(service, clusters, subscribe));
+        return choose(service, clusters, selected(service, clusters, subscribe));
     }
 
     @Override
     public CompletionStage<Instance> selectOneHealthyInstanceAsync(String serviceName, String groupName) {
-        return getAllInstancesAsync(serviceName, groupName)
-                .thenApply(instances -> choose(service(serviceName, groupName), List.of(), instances));
+        return getAllInstancesAsync(serviceName, groupName).thenApply(instances -> {
+            ServiceKey service = service(serviceName, groupName);
+            return choose(service, List.of(), lookups.selected(service, instances));
+        });
     }
 
-    private Instance choose(ServiceKey service, List<String> clusters, List<Instance> instances) {
-        Instance chosen = lookups.choice(service, instances).choose(core.loop().random());
+    private Instance choose(ServiceKey service, List<String> clusters, Selected selected) {
+        Instance chosen = selected.choice().choose(core.loop().random());
         if (chosen == null) {
             throw new RegistryException(
                     ErrorCode.INSTANCE_NOT_FOUND,
@@ -181,9 +187,9 @@ final class DefaultNamingService implements NamingService {
         return chosen;
     }
 
-    private List<Instance> instances(ServiceKey service, List<String> clusters, boolean subscribe) {
+    private Selected selected(ServiceKey service, List<String> clusters, boolean subscribe) {
         List<Instance> all = subscribe ? lookups.await(service) : query(service);
-        return clusters.isEmpty() ? all : InstanceSelector.clusters(clusters).select(all);
+        return lookups.selected(service, all).inClusters(clusters);
     }
 
     private List<Instance> query(ServiceKey service) {

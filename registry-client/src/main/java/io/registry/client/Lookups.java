@@ -4,7 +4,7 @@ import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
-import io.registry.api.select.WeightedChoice;
+import io.registry.client.cache.Selected;
 import io.registry.client.cache.ServiceView;
 import io.registry.client.redo.Failures;
 import io.registry.client.runtime.Outcome;
@@ -72,10 +72,10 @@ final class Lookups {
         return calls.offLoop(shared);
     }
 
-    /** Returns the choice among instances that a lookup has returned. */
-    WeightedChoice choice(ServiceKey service, List<Instance> instances) {
+    /** Returns what is derived from instances that a lookup has returned. */
+    Selected selected(ServiceKey service, List<Instance> instances) {
         ServiceView view = core.cache().view(service);
-        return view != null && view.instances() == instances ? view.choice() : WeightedChoice.among(instances);
+        return view != null && view.instances() == instances ? view.selected() : new Selected(instances);
     }
 
     /** Returns the instances if they are known without waiting, else null. */

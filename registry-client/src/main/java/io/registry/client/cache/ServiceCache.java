@@ -189,8 +189,8 @@ public final class ServiceCache implements KnownHosts {
             log.debug("retaining instances not yet confirmed: service={} instances={}", key, unconfirmed.size());
         }
         ServiceView same = before != null && before.hosts() == hosts ? before : null;
-        ServiceView view = new ServiceView(
-                info(key, service, hosts), hosts, source, same == null ? null : same.choiceIfPrepared());
+        ServiceView view =
+                new ServiceView(info(key, service, hosts), hosts, source, same == null ? null : same.selected());
         views.put(key, view);
         if (same == null) {
             changes.accept(view);

@@ -2,7 +2,6 @@ package io.registry.client.cache;
 
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceInfo;
-import io.registry.api.select.WeightedChoice;
 import io.registry.client.server.ListSource;
 import io.registry.proto.payload.HostList;
 import java.util.List;
@@ -11,22 +10,21 @@ import org.jspecify.annotations.Nullable;
 /**
  * A snapshot of a service.
  *
- * <p><b>Threading</b>: immutable except for the lazily computed choice. Racing threads compute equal values. Only
- * the client loop uses the mark of an outage.
+ * <p><b>Threading</b>: immutable, except for the mark of an outage, which only the client loop uses.
  */
 public final class ServiceView {
 
     private final ServiceInfo info;
     private final HostList hosts;
     private final @Nullable ListSource source;
-    private volatile @Nullable WeightedChoice choice;
+    private final Selected selected;
     private boolean usedInOutage;
 
-    ServiceView(ServiceInfo info, HostList hosts, @Nullable ListSource source, @Nullable WeightedChoice choice) {
+    ServiceView(ServiceInfo info, HostList hosts, @Nullable ListSource source, @Nullable Selected earlier) {
         this.info = info;
         this.hosts = hosts;
         this.source = source;
-        this.choice = choice;
+        this.selected = earlier == null ? new Selected(hosts.instances()) : earlier;
     }
 
     public ServiceInfo info() {
@@ -53,14 +51,8 @@ public final class ServiceView {
         return fromServer() || usedInOutage;
     }
 
-    /** Returns the choice among all usable instances. */
-    public WeightedChoice choice() {
-        WeightedChoice prepared = choice;
-        if (prepared == null) {
-            prepared = WeightedChoice.among(hosts.instances());
-            choice = prepared;
-        }
-        return prepared;
+    public Selected selected() {
+        return selected;
     }
 
     HostList hosts() {
@@ -70,10 +62,5 @@ public final class ServiceView {
     @Nullable
     ListSource source() {
         return source;
-    }
-
-    @Nullable
-    WeightedChoice choiceIfPrepared() {
-        return choice;
     }
 }
