@@ -175,12 +175,14 @@ public final class ConfigRequests {
             return listeners.cancel(caller.client(), all).thenApply(done -> ConfigAnswers.changed(List.of()));
         }
         GrayClient claims = caller.claims("");
-        Map<Named, ConfigListenerView> all = new LinkedHashMap<>();
+        String address = caller.origin().apparentAddress();
+        String application = caller.application();
+        Map<Named, ConfigListenerView> all = new LinkedHashMap<>(2 * admitted.size());
         admitted.forEach(each -> all.put(
                 each.getKey(),
                 new ConfigListenerView(
-                        caller.origin().apparentAddress(),
-                        caller.application(),
+                        address,
+                        application,
                         Origin.Protocol.GRPC,
                         Objects.requireNonNullElse(each.getValue().md5(), ""),
                         claims,

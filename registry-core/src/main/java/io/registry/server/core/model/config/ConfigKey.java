@@ -1,15 +1,10 @@
 package io.registry.server.core.model.config;
 
 import io.registry.api.model.ServiceKey;
-import java.util.Comparator;
 import java.util.SortedMap;
 
 /** Identifies a configuration entry. An empty namespace is normalized to the default namespace of services. */
 public record ConfigKey(String namespace, String group, String dataId) implements Comparable<ConfigKey> {
-
-    private static final Comparator<ConfigKey> ORDER = Comparator.comparing(ConfigKey::namespace)
-            .thenComparing(ConfigKey::group)
-            .thenComparing(ConfigKey::dataId);
 
     public ConfigKey {
         namespace = namespace.isEmpty() ? ServiceKey.DEFAULT_NAMESPACE : namespace;
@@ -23,7 +18,12 @@ public record ConfigKey(String namespace, String group, String dataId) implement
 
     @Override
     public int compareTo(ConfigKey other) {
-        return ORDER.compare(this, other);
+        // Each lookup of an entry compares a dozen keys. Most share their namespace, and equality is cheaper than
+        // order.
+        if (!namespace.equals(other.namespace)) {
+            return namespace.compareTo(other.namespace);
+        }
+        return group.equals(other.group) ? dataId.compareTo(other.dataId) : group.compareTo(other.group);
     }
 
     @Override
