@@ -107,6 +107,7 @@ public record Core(
                 new ConfigListeners(local.loop(), pushes, local.store(), push, local.clock()::monotonicMillis);
         RegistryLoop loop = local.loop();
         ServiceManager services = local.services();
+        services.hosts().onLoss(pushes::losesHost);
         services.countAgainst(limits.services(), limits.instances(), limits.instanceBytes());
         PersistentLog log = dependencies.log();
         InstanceAcceptance acceptance = new InstanceAcceptance(local.clock(), limits);

@@ -17,7 +17,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -404,18 +406,34 @@ public final class AccessPolicy {
         return readableKeys(caller, Resource.entries(Resource.ALL), Resource::of);
     }
 
-    /** Counts those of a namespace's entries. It visits them only for a caller who may read a part. */
-    public int countReadable(Principal caller, Set<ConfigKey> entries) {
-        if (entries.isEmpty()) {
-            return 0;
-        }
-        Resource all = Resource.entries(entries.iterator().next().namespace());
-        if (mayInspect(caller, all)) {
-            return entries.size();
-        }
-        return mayBrowse(caller, all)
-                ? (int) entries.stream().filter(readableEntries(caller)).count()
-                : 0;
+    /** Counts those of a namespace's entries. */
+    public int countReadable(Principal caller, String namespace, SortedSet<ConfigKey> entries) {
+        return readableAmong(
+                        caller,
+                        Resource.entries(namespace),
+                        entries,
+                        (group, name) -> new ConfigKey(namespace, group, name),
+                        Resource::of)
+                .size();
+    }
+
+    /** Returns those of a namespace's services that a list may show to a caller, without visiting the others. */
+    public SortedSet<ServiceKey> readableServices(Principal caller, String namespace, SortedSet<ServiceKey> services) {
+        return readableAmong(
+                caller,
+                Resource.namespace(namespace),
+                services,
+                (group, name) -> new ServiceKey(namespace, group, name),
+                Resource::of);
+    }
+
+    private <K> SortedSet<K> readableAmong(
+            Principal caller,
+            Resource whole,
+            SortedSet<K> keys,
+            BiFunction<String, String, K> key,
+            Function<K, Resource> resource) {
+        return mayInspect(caller, whole) ? keys : rights(caller).index().discoverable(whole, keys, key, resource);
     }
 
     /** Like {@link #readableEntries}. */

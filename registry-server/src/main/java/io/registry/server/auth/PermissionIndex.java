@@ -3,8 +3,14 @@ package io.registry.server.auth;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +55,51 @@ final class PermissionIndex {
     /** Tests the permissions that may concern a part of a resource, whose names may be patterns too. */
     boolean anyWithin(Resource resource, Predicate<PermissionPattern> test) {
         return any(names(resource), true, test);
+    }
+
+    /**
+     * Returns those of a namespace's keys that may be discovered, in order. It visits only the ranges that the permissions name.
+     *
+     * @param whole all services or all entries of the namespace
+     * @param key makes a key of a group and a name
+     */
+    <K> SortedSet<K> discoverable(
+            Resource whole, SortedSet<K> keys, BiFunction<String, String, K> key, Function<K, Resource> resource) {
+        Set<Range> ranges = new HashSet<>();
+        anyWithin(whole, permission -> {
+            if (permission.allowsPart(Verb.DISCOVER, whole)) {
+                ranges.add(
+                        Range.of(permission.names().get(1), permission.names().get(2)));
+            }
+            return false;
+        });
+        SortedSet<K> found = new TreeSet<>();
+        for (Range range : ranges) {
+            for (K each : keys.tailSet(key.apply(prefix(range.group()), prefix(range.name())))) {
+                Resource named = resource.apply(each);
+                if (!Glob.fits(range.group(), named.group()) || !Glob.fits(range.name(), named.service())) {
+                    break;
+                }
+                if (allows(Verb.DISCOVER, named)) {
+                    found.add(each);
+                }
+            }
+        }
+        return found;
+    }
+
+    /** Patterns in which all is open after the first wildcard, so that the keys which fit are consecutive. */
+    private record Range(String group, String name) {
+        static Range of(String group, String name) {
+            return group.contains(Resource.ALL)
+                    ? new Range(prefix(group) + Resource.ALL, Resource.ALL)
+                    : new Range(group, name.contains(Resource.ALL) ? prefix(name) + Resource.ALL : name);
+        }
+    }
+
+    private static String prefix(String pattern) {
+        int star = pattern.indexOf(Resource.ALL);
+        return star < 0 ? pattern : pattern.substring(0, star);
     }
 
     private static List<String> names(Resource resource) {

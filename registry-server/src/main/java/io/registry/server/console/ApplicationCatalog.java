@@ -66,7 +66,7 @@ record ApplicationCatalog(ServiceManager services, Outages outages) {
     private static final Comparator<Name> ORDER =
             Comparator.comparing(Name::namespaceId).thenComparing(Name::application);
 
-    /** An IP address, or its beginning. Only such a search scans all instances. */
+    /** An IP address, or its beginning. Only such a search looks at instances. */
     private static final Pattern ADDRESS = Pattern.compile("\\d+\\.\\d[\\d.:]*|\\[?\\p{XDigit}*:\\p{XDigit}*:.*");
 
     /** Returns the applications that the instances of an interface name; none for another service. */
@@ -93,10 +93,22 @@ record ApplicationCatalog(ServiceManager services, Outages outages) {
 
     /** Returns the test for services that a search finds by the address of an instance. */
     Predicate<ServiceKey> runningAt(SearchTerms search) {
+        String term = search.terms().stream()
+                .filter(ADDRESS.asMatchPredicate())
+                .findFirst()
+                .orElse(null);
+        if (term == null) {
+            return any -> false;
+        }
         AddressSearch wanted = new AddressSearch(search);
-        return search.terms().stream().noneMatch(ADDRESS.asMatchPredicate())
-                ? any -> false
-                : key -> services.viewOrAbsent(key).instances().stream()
+        // The key of a host has no port, and does not show how an IPv6 address was spelled.
+        String part = Character.isDigit(term.charAt(0)) ? term.split(":", -1)[0] : "";
+        Set<ServiceKey> near = services.hosts()
+                .mayList(services.hosts().keys().stream()
+                        .filter(host -> host.contains(part) || host.contains(":"))
+                        .toList());
+        return key -> near.contains(key)
+                && services.viewOrAbsent(key).instances().stream()
                         .anyMatch(
                                 each -> wanted.match(each.ip(), each.port(), each.address(), key.name(), key.group()));
     }

@@ -13,13 +13,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the applications behind this member's subscribers and listeners, for one query. It scans the instances when it
- * first needs them.
+ * Finds the applications behind this member's subscribers and listeners, for one query.
  *
  * <p><b>Threading</b>: one thread.
  */
@@ -33,19 +31,18 @@ final class Applications {
     private final Map<String, Providers> byNamespace = new HashMap<>();
     private final Map<ClientId, Optional<String>> subscribers = new HashMap<>();
     private final Map<String, List<String>> namesByAddress = new HashMap<>();
-    private @Nullable Map<String, Set<Published>> byHost;
+    private final Providers everywhere;
 
     /** An inferred name reveals a service, so it needs one of {@code readable}. */
     Applications(Core core, List<Grant> readable) {
         this.core = core;
         this.readable = readable;
+        this.everywhere = new Providers(core, any -> true);
     }
 
     /** Returns what the process of a subscriber has registered in a namespace, whoever may see it. */
     Optional<Match> match(String namespace, ClientId client, Consumers.Identity who) {
-        Providers providers = byNamespace.computeIfAbsent(
-                namespace,
-                any -> new Providers(core.local().services().services(namespace).keySet(), core.clientCatalog()));
+        Providers providers = providersIn(namespace);
         String declared = ApplicationNames.declared(who.application());
         Providers.Provider certain = providers.registeredBy(client.value(), declared);
         if (certain != null) {
@@ -56,6 +53,11 @@ final class Applications {
         return guessed == null || callsItsNeighbour(client, guessed)
                 ? Optional.empty()
                 : Optional.of(new Match(guessed, true));
+    }
+
+    Providers providersIn(String namespace) {
+        return byNamespace.computeIfAbsent(
+                namespace, any -> new Providers(core, key -> key.namespace().equals(namespace)));
     }
 
     /** A Dubbo provider subscribes to its own interfaces, but whoever follows its application only shares its host. */
@@ -110,15 +112,7 @@ final class Applications {
 
     /** Returns at most two names, since a proxy's address has those of all applications. One that names no client is empty. */
     private List<String> namesAt(String address) {
-        Map<String, Set<Published>> all = byHost == null
-                ? new Providers(core.local().services().services(), core.clientCatalog()).byHost()
-                : byHost;
-        byHost = all;
-        return all.getOrDefault(address, Set.of()).stream()
-                .map(this::nameOf)
-                .distinct()
-                .limit(2)
-                .toList();
+        return everywhere.mainsAt(address).map(this::nameOf).distinct().limit(2).toList();
     }
 
     /** Empty if the user may not see it, or if it is persistent, which is usually no client but a database or the like. */

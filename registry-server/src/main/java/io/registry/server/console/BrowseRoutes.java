@@ -32,6 +32,8 @@ import io.registry.server.http.SearchTerms;
 import io.registry.server.http.ServiceNames;
 import io.registry.server.http.Subject;
 import io.registry.server.http.Watch;
+import io.registry.server.net.ip.IpAddresses;
+import io.registry.server.net.ip.Spellings;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -400,6 +402,14 @@ final class BrowseRoutes {
     private Response search(HttpCall call) {
         SearchTerms search = call.params().get(SEARCH);
         Principal caller = call.caller();
+        boolean seesAll = policy.mayInspect(caller, Resource.EVERYTHING);
+        Collection<String> addresses = seesAll ? addresses(search) : List.of();
+        // The whole address of an instance asks for no name, so it needs no look at all of those.
+        String term = String.join(" ", search.terms());
+        if (IpAddresses.literal(term) != null && addresses.stream().anyMatch(Spellings.of(term))) {
+            Hits found = new Hits(List.of(), addresses, List.of(), List.of(), List.of(), null, 0, 0, Map.of());
+            return RecordJson.success(found, List.of());
+        }
         List<ServiceKey> matching = listed(null)
                 .filter(key -> applications.matches(search, key, "", ""))
                 .filter(policy.readableServices(caller))
@@ -420,7 +430,6 @@ final class BrowseRoutes {
                 .sorted(Comparator.comparingInt(name -> name.application().length()))
                 .limit(HITS_MAX)
                 .toList();
-        boolean seesAll = policy.mayInspect(caller, Resource.EVERYTHING);
         List<String> unreachable = new ArrayList<>();
         List<String> users = policy.isAdministrator(caller)
                 ? policy.accounts().users().keySet().stream()
@@ -434,7 +443,7 @@ final class BrowseRoutes {
                 .toList();
         Hits hits = new Hits(
                 named,
-                seesAll ? addresses(search) : List.of(),
+                addresses,
                 seesAll ? consumers.applications(search, unreachable) : List.of(),
                 users.stream().limit(HITS_MAX).toList(),
                 first(entries),

@@ -138,7 +138,7 @@ final class ClientVersionRoutes {
 
     private Part local(Query query) {
         Applications names = new Applications(core, query.readable());
-        Providers providers = new Providers(services(query), core.clientCatalog());
+        Providers providers = new Providers(core, service -> query.shows(Resource.of(service)));
         Stream<ClientVersion> connected = core.clients().connections().entrySet().stream()
                 .flatMap(each -> ofConnection(each.getKey(), each.getValue(), query, providers, names).stream());
         Stream<ClientVersion> subscribed = subscriptions.all().stream()

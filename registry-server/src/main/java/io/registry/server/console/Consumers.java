@@ -1,9 +1,12 @@
 package io.registry.server.console;
 
 import io.registry.api.model.Instance;
+import io.registry.api.model.ServiceKey;
+import io.registry.distro.model.ClientId;
 import io.registry.server.auth.Grant;
 import io.registry.server.core.Core;
 import io.registry.server.core.client.ConnectionDetails;
+import io.registry.server.core.client.ConnectionIds;
 import io.registry.server.core.client.EurekaMark;
 import io.registry.server.core.client.MirrorIds;
 import io.registry.server.core.model.Dubbo;
@@ -22,6 +25,7 @@ import io.registry.server.diagnostics.ApplicationNames;
 import io.registry.server.http.AddressSearch;
 import io.registry.server.http.ParamGroup;
 import io.registry.server.http.SearchTerms;
+import io.registry.server.net.ip.IpAddresses;
 import io.registry.server.net.ip.Spellings;
 import java.util.Collection;
 import java.util.Comparator;
@@ -33,6 +37,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Queue;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -272,16 +277,14 @@ final class Consumers {
                         .orElse(null));
     }
 
-    /** Returns how an instance at the address has registered it, if that is another text. Scans all services. */
+    /** Returns how an instance at the address has registered it, if that is another text. */
     private Optional<String> otherSpelling(@Nullable Address address) {
         if (address == null) {
             return Optional.empty();
         }
         Predicate<Instance> other =
                 address.matcher().and(each -> !EurekaMark.hostsOf(each).contains(address.ip()));
-        ServiceManager services = core.local().services();
-        return services.servicesWith(other).stream()
-                .flatMap(key -> services.viewOrAbsent(key).instancesWithReplicas().stream())
+        return core.local().services().instancesAt(address.ip()).stream()
                 .filter(other)
                 .map(Instance::ip)
                 .findFirst();
@@ -330,7 +333,7 @@ final class Consumers {
         return name.length() <= NAME_MAX ? name : name.substring(0, NAME_MAX);
     }
 
-    /** One pass over this member's subscriptions, keeping only the first rows. */
+    /** One pass over those of this member's subscriptions that may fit, keeping only the first rows. */
     private final class Scan {
         private final Query query;
         private final String member = cluster.self();
@@ -340,6 +343,7 @@ final class Consumers {
         private final Queue<Row> first;
         private final @Nullable Predicate<Instance> sought;
         private final Predicate<String> isConsumer;
+        private final @Nullable Drain place;
         private final AddressSearch search;
         private final Map<String, Unconfirmed> unconfirmed = new HashMap<>();
 
@@ -359,18 +363,29 @@ final class Consumers {
             search = new AddressSearch(query.listing().search());
             Area area = query.area();
             if (area == null) {
-                sought = query.instance() == null ? null : query.instance().matcher();
+                Address address = query.instance();
+                sought = address == null ? null : address.matcher();
+                place = address == null
+                        ? null
+                        : new Drain(
+                                "sought",
+                                List.of(new Drain.Address(address.ip(), address.port())),
+                                InstanceOverride.NEVER);
             } else {
-                Drain drain = new Drain("sought", List.of(), InstanceOverride.NEVER, area.network(), area.zone());
-                sought = new Drains(List.of(drain), core.local().services().zones())::covers;
+                place = new Drain("sought", List.of(), InstanceOverride.NEVER, area.network(), area.zone());
+                sought = new Drains(List.of(place), core.local().services().zones())::covers;
             }
         }
 
         Part run() {
-            SubscriptionState.forEach(
-                    core.pushes(),
-                    query.service() == null ? null : query.service().key(),
-                    this::visit);
+            if (query.service() != null) {
+                SubscriptionState.forEach(core.pushes(), query.service().key(), this::visit);
+            } else if (query.holdersOnly() && place != null) {
+                Set<ServiceKey> listing = core.local().services().hosts().mayBeCovered(List.of(place));
+                SubscriptionState.forHolders(core.pushes(), listing, this::visit);
+            } else {
+                SubscriptionState.forClients(core.pushes(), mayBeConsumer(), this::visit);
+            }
             return new Part(
                     total,
                     behind,
@@ -378,6 +393,22 @@ final class Consumers {
                     List.copyOf(unconfirmed.values()),
                     reconnects.areExpected(),
                     true);
+        }
+
+        /** Admits at least the clients that {@link #selects} does, except for one that is named like an address. */
+        private Predicate<ClientId> mayBeConsumer() {
+            String wanted = query.consumer();
+            if (wanted == null) {
+                return any -> true;
+            }
+            boolean mayBeName = IpAddresses.literal(ConnectionIds.address(new ClientId(wanted))) == null;
+            return client -> {
+                ConnectionDetails connection = core.clients().details(client);
+                String ip = connection == null
+                        ? HttpSubscriptions.ipOf(client)
+                        : connection.address().apparent();
+                return mayBeName || wanted.equals(client.value()) || (ip != null && isConsumer.test(ip));
+            };
         }
 
         private void visit(SubscriptionState state) {

@@ -5,8 +5,10 @@ import io.registry.distro.model.ClientId;
 import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.Resource;
 import io.registry.server.core.Core;
+import io.registry.server.core.client.ConnectionDetails;
 import io.registry.server.core.model.Dubbo;
 import io.registry.server.core.outage.Outages;
+import io.registry.server.core.push.HttpSubscriptions;
 import io.registry.server.core.push.SubscriptionState;
 import io.registry.server.core.service.ServiceManager;
 import io.registry.server.diagnostics.ApplicationNames;
@@ -24,11 +26,13 @@ import io.registry.server.http.Watch;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -229,7 +233,7 @@ final class GraphRoutes {
         Map<End, Edge> callers = new HashMap<>();
         Map<End, Edge> callees = new HashMap<>();
         AtomicInteger own = new AtomicInteger();
-        SubscriptionState.forEach(core.pushes(), null, state -> {
+        Consumer<SubscriptionState> visit = state -> {
             Client client =
                     clients.computeIfAbsent(state.client(), any -> client(state, service.namespace(), applications));
             if (client == null) {
@@ -244,8 +248,39 @@ final class GraphRoutes {
             } else if (state.service().equals(service)) {
                 callers.merge(client.end(), new Edge(client.end(), 1, client.guessed()), Edge::plus);
             }
+        };
+        Predicate<ClientId> mayServe = mayServe(service, applications.providersIn(service.namespace()));
+        SubscriptionState.forClients(core.pushes(), mayServe, visit);
+        SubscriptionState.forEach(core.pushes(), service, state -> {
+            if (!mayServe.test(state.client())) {
+                visit.accept(state);
+            }
         });
         return new Part(own.get(), Edges.of(callers), Edges.of(callees));
+    }
+
+    /** Admits at least the subscribers that {@link Applications#match} ties to an instance of the service. */
+    private Predicate<ClientId> mayServe(ServiceKey service, Providers providers) {
+        Set<String> connections = new HashSet<>();
+        Set<String> ips = new HashSet<>();
+        providers
+                .processesOf(core.clientCatalog().publishedIn(service).stream())
+                .flatMap(List::stream)
+                .forEach(each -> {
+                    connections.add(each.client());
+                    if (Providers.isGuessable(each)) {
+                        ips.add(each.instance().ip());
+                    }
+                });
+        return client -> connections.contains(client.value()) || (!ips.isEmpty() && isAt(client, ips));
+    }
+
+    private boolean isAt(ClientId subscriber, Set<String> ips) {
+        ConnectionDetails connection = core.clients().details(subscriber);
+        return connection == null
+                ? ips.contains(HttpSubscriptions.ipOf(subscriber))
+                : ips.contains(connection.address().apparent())
+                        || ips.contains(connection.address().declared());
     }
 
     /** Returns null if the subscriber has just left. */

@@ -1,5 +1,6 @@
 package io.registry.server.console;
 
+import com.google.common.collect.Comparators;
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
 import io.registry.server.core.service.ServiceManager;
@@ -10,12 +11,14 @@ import io.registry.server.net.ip.Spellings;
 import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A page of the addresses that have instances. It has no total, which would take memory for every address.
+ * A page of the addresses that have instances. It has no total, since only their services tell which ones a user may see.
  *
  * @param next what to pass as {@code after} for the next page; null on the last
  */
@@ -32,13 +35,36 @@ record Hosts(List<Row> hosts, @Nullable String next) {
         }
     }
 
-    /** Scans all instances. */
+    /** Visits the services of the first hosts that may fit, and of more if those do not fill the page. */
     static Hosts find(
             ServiceManager services, Predicate<ServiceKey> visible, SearchTerms search, String after, int size) {
-        NavigableMap<String, Row> found = new TreeMap<>(SHORTEST_FIRST);
         AddressSearch wanted = new AddressSearch(search);
+        for (int tried = size + 1; ; tried *= 8) {
+            // The key of an IPv6 address does not show how it was spelled.
+            List<String> first = services.hosts().keys().stream()
+                    .filter(host -> SHORTEST_FIRST.compare(host, after) > 0
+                            && (host.contains(":") || wanted.match(host, 0, host)))
+                    .collect(Comparators.least(tried, SHORTEST_FIRST));
+            String last = first.size() < tried ? null : first.get(tried - 1);
+            Predicate<String> inRange = host -> SHORTEST_FIRST.compare(host, after) > 0
+                    && (last == null || SHORTEST_FIRST.compare(host, last) <= 0);
+            Hosts page = among(services, services.hosts().mayList(first), visible, wanted, inRange, size);
+            if (page.next() != null || last == null) {
+                return page;
+            }
+        }
+    }
+
+    private static Hosts among(
+            ServiceManager services,
+            Set<ServiceKey> keys,
+            Predicate<ServiceKey> visible,
+            AddressSearch wanted,
+            Predicate<String> inRange,
+            int size) {
+        NavigableMap<String, Row> found = new TreeMap<>(SHORTEST_FIRST);
         boolean more = false;
-        for (ServiceKey key : services.services()) {
+        for (ServiceKey key : new TreeSet<>(keys)) {
             if (!visible.test(key)) {
                 continue;
             }
@@ -46,7 +72,7 @@ record Hosts(List<Row> hosts, @Nullable String next) {
             for (Instance instance : services.viewOrAbsent(key).instances()) {
                 String ip = instance.ip();
                 String host = Spellings.key(ip);
-                if (SHORTEST_FIRST.compare(host, after) > 0 && wanted.match(ip, 0, ip)) {
+                if (inRange.test(host) && wanted.match(ip, 0, ip)) {
                     found.merge(host, new Row(ip, 1, ServiceView.takesTraffic(instance) ? 1 : 0, service), Row::plus);
                     if (found.size() > size) {
                         found.pollLastEntry();

@@ -155,18 +155,15 @@ final class InstanceRows {
                 recent.departures(each -> each.service().equals(service)));
     }
 
-    /** Scans all services. Port 0 means any. */
+    /** Port 0 means any. */
     List<Row> at(String ip, int port) {
         Predicate<String> named = Spellings.of(ip);
         Predicate<InstanceKey> wanted = key -> (port == 0 || key.port() == port) && named.test(key.ip());
         Map<ServiceKey, List<RecentChanges.Departure>> concerned = departures(each -> wanted.test(each.instance()));
-        local.services()
-                .servicesWith(each -> named.test(each.ip()))
-                .forEach(service -> concerned.putIfAbsent(service, List.of()));
+        local.services().hosts().mayList(List.of(ip)).forEach(service -> concerned.putIfAbsent(service, List.of()));
         return rows(concerned, wanted, null).toList();
     }
 
-    /** Scans all services. */
     List<Row> publishedBy(String client) {
         Map<ServiceKey, List<RecentChanges.Departure>> concerned =
                 departures(each -> ClientCatalog.publicId(each.client()).equals(client));

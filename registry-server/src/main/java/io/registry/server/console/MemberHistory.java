@@ -267,10 +267,7 @@ final class MemberHistory {
             }
             if (there == null) {
                 Predicate<Instance> at = new Consumers.Address(ip, filter.port()).matcher();
-                there = services.servicesWith(at).stream()
-                        .flatMap(key -> services.viewOrAbsent(key).instances().stream())
-                        .filter(at)
-                        .toList();
+                there = services.instancesAt(ip).stream().filter(at).toList();
             }
             return !area.concerning(ip, there).isEmpty();
         }

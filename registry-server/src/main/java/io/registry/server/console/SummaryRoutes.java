@@ -1,6 +1,5 @@
 package io.registry.server.console;
 
-import io.registry.api.model.ServiceKey;
 import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.Resource;
 import io.registry.server.core.Core;
@@ -11,6 +10,7 @@ import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.core.service.ServiceManager;
 import io.registry.server.diagnostics.RecentChanges;
+import io.registry.server.diagnostics.ServiceCounts;
 import io.registry.server.diagnostics.TargetStatus;
 import io.registry.server.http.Access;
 import io.registry.server.http.Cost;
@@ -176,11 +176,11 @@ final class SummaryRoutes {
         Collection<Figures> all = results.byMember().values();
         Figures own = all.iterator().next();
         ServiceManager services = core.local().services();
-        List<ServiceKey> visible = policy.mayInspect(call.caller(), Resource.EVERYTHING)
-                ? null
-                : services.services().stream()
-                        .filter(key -> policy.mayInspect(call.caller(), Resource.of(key)))
-                        .toList();
+        ServiceCounts visible = policy.mayInspect(call.caller(), Resource.EVERYTHING)
+                ? new ServiceCounts(own.services(), own.instances())
+                : services.namespaces().stream()
+                        .map(namespace -> ServiceCounts.of(services, policy, call.caller(), namespace))
+                        .reduce(new ServiceCounts(0, 0), ServiceCounts::plus);
         List<MemberRow> members = membership.members().stream()
                 .sorted(Comparator.comparing(ClusterMember::http))
                 .map(member -> new MemberRow(
@@ -193,14 +193,8 @@ final class SummaryRoutes {
         List<TargetStatus> targets = sources.targets().get();
         return RecordJson.success(
                 new Summary(
-                        visible == null ? own.services() : visible.size(),
-                        visible == null
-                                ? own.instances()
-                                : visible.stream()
-                                        .mapToInt(key -> services.viewOrAbsent(key)
-                                                .instances()
-                                                .size())
-                                        .sum(),
+                        visible.services(),
+                        visible.instances(),
                         all.stream().mapToInt(Figures::connections).sum(),
                         all.stream().mapToInt(Figures::subscriptions).sum(),
                         members,

@@ -2,7 +2,6 @@ package io.registry.server.diagnostics;
 
 import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.Core;
-import io.registry.server.core.client.ClientManager;
 import io.registry.server.core.client.ConnectionDetails;
 import java.util.HashMap;
 import java.util.Map;
@@ -19,7 +18,17 @@ public final class CallerNames {
     /** Empty for a shared address. */
     private final Map<String, String> byAddress = new HashMap<>();
 
-    private CallerNames() {}
+    private final Providers providers;
+
+    private CallerNames(Core core) {
+        providers = new Providers(core, any -> true);
+        core.clients().connections().values().forEach(connection -> {
+            String name = declared(connection);
+            if (name != null) {
+                byAddress.merge(connection.address().proven(), name, CallerNames::shared);
+            }
+        });
+    }
 
     /** Returns the name that a connection declares, as people are shown it. */
     public static @Nullable String declared(ConnectionDetails connection) {
@@ -27,36 +36,24 @@ public final class CallerNames {
         return name == null ? null : UntrustedText.sanitize(name, NAME_MAX);
     }
 
-    /** Scans the connections for the names that they declare. */
-    private static CallerNames declared(ClientManager clients) {
-        CallerNames names = new CallerNames();
-        clients.connections().values().forEach(connection -> {
-            String name = declared(connection);
-            if (name != null) {
-                names.add(connection.address().proven(), name);
-            }
-        });
-        return names;
-    }
-
-    /** Also scans all instances, so it is not for the loop. The names reveal services of any namespace. */
+    /** Also asks what is registered there, so it is not for the loop. The names reveal services of any namespace. */
     public static CallerNames declaredOrInferred(Core core) {
-        CallerNames names = new CallerNames();
-        new Providers(core.local().services().services(), core.clientCatalog())
-                .byHost()
-                .forEach((address, processes) -> processes.stream()
-                        .filter(main -> main.instance().ephemeral())
-                        .forEach(main -> names.add(address, ApplicationNames.inferred(main))));
-        names.byAddress.putAll(declared(core.clients()).byAddress);
-        return names;
+        return new CallerNames(core);
     }
 
-    private void add(String address, String name) {
-        byAddress.merge(address, name, (known, other) -> known.equals(other) ? known : "");
+    private static String shared(String name, String other) {
+        return name.equals(other) ? name : "";
     }
 
     public @Nullable String at(String address) {
-        String name = byAddress.get(address);
-        return name == null || name.isEmpty() ? null : name;
+        String name = byAddress.computeIfAbsent(
+                address,
+                any -> providers
+                        .mainsAt(address)
+                        .filter(main -> main.instance().ephemeral())
+                        .map(ApplicationNames::inferred)
+                        .reduce(CallerNames::shared)
+                        .orElse(""));
+        return name.isEmpty() ? null : name;
     }
 }

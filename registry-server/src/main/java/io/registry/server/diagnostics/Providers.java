@@ -2,26 +2,27 @@ package io.registry.server.diagnostics;
 
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
-import io.registry.distro.model.ClientId;
-import io.registry.server.core.client.ConnectionIds;
+import io.registry.server.core.Core;
 import io.registry.server.core.client.EurekaMark;
 import io.registry.server.core.client.MirrorIds;
 import io.registry.server.core.command.ClientCatalog;
 import io.registry.server.core.command.ClientCatalog.Published;
 import io.registry.server.core.model.Dubbo;
+import io.registry.server.core.service.ServiceManager;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the instances behind a client, among some services. Most clients call themselves {@code unknown}, so what they
+ * Finds the instances behind a client, among some services, for one query on one thread. Most clients call themselves {@code unknown}, so what they
  * register says more than their name.
  *
  * <p>A gRPC client usually registers and subscribes over one connection, which is certain. An HTTP client has no
@@ -49,37 +50,59 @@ public final class Providers {
         }
     }
 
-    private record Named(String ip, String application) {}
+    private final ServiceManager services;
+    private final ClientCatalog clients;
+    private final Predicate<ServiceKey> among;
 
-    private final Map<String, List<Published>> byProcess = new HashMap<>();
+    /** What has been looked up so far. A query visits each service at most once. */
+    private final Map<ServiceKey, Map<String, List<Published>>> byServiceAndHost = new HashMap<>();
+
+    private final Map<String, Map<String, List<Published>>> byIpAndProcess = new HashMap<>();
     private final Map<String, List<Published>> byConnection = new HashMap<>();
 
-    /** These two hold only the processes that may subscribe elsewhere than they register. */
-    private final Map<String, Set<String>> processesByIp = new HashMap<>();
-
-    private final Map<Named, String> processByName = new HashMap<>();
-
-    /** Scans the instances of the services. */
-    public Providers(Collection<ServiceKey> services, ClientCatalog clients) {
-        for (ServiceKey key : services) {
-            clients.publishedIn(key).forEach(this::add);
-        }
+    public Providers(Core core, Predicate<ServiceKey> among) {
+        this.services = core.local().services();
+        this.clients = core.clientCatalog();
+        this.among = among;
     }
 
-    private void add(Published published) {
-        String process = process(published);
-        byProcess.computeIfAbsent(process, any -> new ArrayList<>()).add(published);
-        boolean connected = ClientCatalog.isConnection(published.client());
-        if (connected) {
-            byConnection
-                    .computeIfAbsent(published.client(), any -> new ArrayList<>())
-                    .add(published);
+    /** Returns the instances that have this text as one of their hosts. */
+    private Stream<Published> at(String host) {
+        return services.hosts().registeredAt(host).stream()
+                .filter(among)
+                .sorted()
+                .flatMap(key ->
+                        byServiceAndHost.computeIfAbsent(key, this::byHost).getOrDefault(host, List.of()).stream());
+    }
+
+    private Map<String, List<Published>> byHost(ServiceKey service) {
+        Map<String, List<Published>> found = new HashMap<>();
+        for (Published each : clients.publishedIn(service)) {
+            EurekaMark.hostsOf(each.instance())
+                    .forEach(host -> found.computeIfAbsent(host, any -> new ArrayList<>(1))
+                            .add(each));
         }
-        if (!connected || Dubbo.hasRegistered(published.instance())) {
-            String ip = published.instance().ip();
-            processesByIp.computeIfAbsent(ip, any -> new HashSet<>()).add(process);
-            processByName.put(new Named(ip, ApplicationNames.inferred(published)), process);
-        }
+        return found;
+    }
+
+    private Map<String, List<Published>> processesAt(String ip) {
+        return byIpAndProcess.computeIfAbsent(
+                ip,
+                any -> at(ip).filter(each -> each.instance().ip().equals(ip))
+                        .collect(Collectors.groupingBy(Providers::process, LinkedHashMap::new, Collectors.toList())));
+    }
+
+    private List<Published> ofConnection(String connection) {
+        return byConnection.computeIfAbsent(
+                connection,
+                any -> clients.publishedBy(connection).stream()
+                        .filter(each -> among.test(each.service()))
+                        .toList());
+    }
+
+    /** Returns whether the process of an instance may subscribe elsewhere than it registers. */
+    public static boolean isGuessable(Published published) {
+        return !ClientCatalog.isConnection(published.client()) || Dubbo.hasRegistered(published.instance());
     }
 
     /**
@@ -98,15 +121,12 @@ public final class Providers {
 
     /** Returns what a connection has registered, under the service that has the application's name if there is one. */
     public @Nullable Provider registeredBy(String connection, @Nullable String application) {
-        List<Published> own = byConnection.get(connection);
-        if (own == null) {
+        List<Published> own = ClientCatalog.isConnection(connection) ? ofConnection(connection) : List.of();
+        if (own.isEmpty()) {
             return null;
         }
-        Provider all = Provider.of(own.stream()
-                .map(Providers::process)
-                .distinct()
-                .flatMap(process -> instancesOf(process).stream())
-                .toList());
+        Provider all =
+                Provider.of(processesOf(own.stream()).flatMap(List::stream).toList());
         return own.stream()
                 .filter(each -> each.service().name().equals(application))
                 .findFirst()
@@ -116,34 +136,39 @@ public final class Providers {
 
     /** Returns the process at an address that has the application's name or, without a name, the only one there. */
     public @Nullable Provider guess(String ip, @Nullable String application) {
-        if (application != null) {
-            String process = processByName.get(new Named(ip, application));
-            return process == null ? null : Provider.of(instancesOf(process));
-        }
-        Set<String> processes = processesByIp.getOrDefault(ip, Set.of());
-        return processes.size() == 1
-                ? Provider.of(instancesOf(processes.iterator().next()))
-                : null;
+        List<List<Published>> fitting = processesAt(ip).values().stream()
+                .filter(process -> process.stream()
+                        .anyMatch(each -> isGuessable(each)
+                                && (application == null || application.equals(ApplicationNames.inferred(each)))))
+                .toList();
+        return fitting.isEmpty() || (application == null && fitting.size() > 1)
+                ? null
+                : Provider.of(fitting.get(fitting.size() - 1));
     }
 
-    /** Returns the main instance of each process, under every address that it has registered or connects from. */
-    public Map<String, Set<Published>> byHost() {
-        Map<String, Set<Published>> found = new HashMap<>();
-        for (List<Published> instances : byProcess.values()) {
-            Published main = ApplicationNames.main(instances);
-            for (Published each : instances) {
-                found.computeIfAbsent(EurekaMark.ipOf(each.instance()), any -> new HashSet<>())
-                        .add(main);
-                if (ClientCatalog.isConnection(each.client())) {
-                    found.computeIfAbsent(ConnectionIds.address(new ClientId(each.client())), any -> new HashSet<>())
-                            .add(main);
-                }
-            }
-        }
-        return found;
+    /** Returns the main instance of each process that has registered an address, or connects from it. */
+    public Stream<Published> mainsAt(String address) {
+        Stream<Published> connected = services.publishers().connectionsFrom(address).stream()
+                .flatMap(connection -> ofConnection(connection.value()).stream());
+        Stream<Published> registered =
+                at(address).filter(each -> EurekaMark.ipOf(each.instance()).equals(address));
+        return processesOf(Stream.concat(connected, registered)).map(ApplicationNames::main);
     }
 
-    private List<Published> instancesOf(String process) {
-        return Objects.requireNonNull(byProcess.get(process));
+    /** Returns all instances of each process that has one of these. A process is one connection, or has one IP address. */
+    public Stream<List<Published>> processesOf(Stream<Published> instances) {
+        Set<String> seen = new HashSet<>();
+        return instances.filter(each -> seen.add(process(each))).map(this::instancesWith);
+    }
+
+    private List<Published> instancesWith(Published one) {
+        String process = process(one);
+        List<Published> all = process.equals(one.client()) && ClientCatalog.isConnection(process)
+                ? ofConnection(process).stream()
+                        .filter(each -> process(each).equals(process))
+                        .toList()
+                : processesAt(one.instance().ip()).getOrDefault(process, List.of());
+        // It may have left since it was found.
+        return all.isEmpty() ? List.of(one) : all;
     }
 }

@@ -34,6 +34,9 @@ public final class InstanceBytes implements Publication {
 
     private static final int STRINGS_BYTES = 64;
 
+    /** Its entry in the index of hosts. */
+    private static final int INDEX_BYTES = 48;
+
     private static final Interner<InstanceBytes> LIVE = Interners.newWeakInterner();
 
     /** The interner is slow for equal hashes, which are easy to make for {@link Arrays#hashCode}. */
@@ -82,7 +85,7 @@ public final class InstanceBytes implements Publication {
         for (Map.Entry<String, String> pair : instance.metadata().entrySet()) {
             bytes += widening(pair.getKey()) + widening(pair.getValue());
         }
-        return bytes;
+        return bytes + INDEX_BYTES;
     }
 
     /** Returns by how much a string is larger than its UTF-8. */

@@ -3,6 +3,7 @@ package io.registry.server.core.command;
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.model.ClientId;
+import io.registry.server.core.client.ClientData;
 import io.registry.server.core.client.ClientManager;
 import io.registry.server.core.client.ConnectionDetails;
 import io.registry.server.core.client.HeartbeatIds;
@@ -10,20 +11,20 @@ import io.registry.server.core.client.InstanceBytes;
 import io.registry.server.core.client.MirrorIds;
 import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.core.persistent.PersistentStore;
+import io.registry.server.core.service.PublisherIndex;
 import io.registry.server.core.service.ServiceManager;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Lists clients and their publications for operators. A connection has its own id. Other clients appear as {@code
  * ip:port#true} (heartbeat) or {@code ip:port#false} (persistent), across all their services.
- *
- * <p>Queries scan the whole index, so keep them off the request path of clients.
  *
  * <p><b>Threading</b>: any thread.
  */
@@ -54,6 +55,9 @@ public final class ClientCatalog {
         }
     }
 
+    /** How many of the {@link #ids} are of each kind. */
+    public record Counts(int connections, int ephemeral, int persistent) {}
+
     public ClientCatalog(ClientManager clients, ServiceManager services, PersistentStore store) {
         this.clients = clients;
         this.services = services;
@@ -62,11 +66,27 @@ public final class ClientCatalog {
 
     /** Returns the public ids of all clients, in order. The imports of a mirror are no client. */
     public Collection<String> ids() {
-        Set<String> ids = new TreeSet<>();
-        clients.connections().keySet().forEach(client -> ids.add(client.value()));
-        services.services().forEach(service -> publications(service, (id, instance) -> ids.add(id)));
-        ids.removeIf(id -> isConnection(id) && MirrorIds.isImports(new ClientId(id)));
+        List<String> ids = new ArrayList<>(services.publishers().heartbeatNames());
+        services.publishers().persistentAddresses().forEach(address -> ids.add(address + PERSISTENT));
+        connections().forEach(client -> ids.add(client.value()));
+        Collections.sort(ids);
         return ids;
+    }
+
+    public Counts counts() {
+        return new Counts(
+                (int) connections().count(),
+                services.publishers().heartbeatNames().size(),
+                services.publishers().persistentAddresses().size());
+    }
+
+    /** Returns this member's connections, and those of others that publish. */
+    private Stream<ClientId> connections() {
+        Set<ClientId> here = clients.connections().keySet();
+        return Stream.concat(
+                here.stream(),
+                services.publishers().connections().keySet().stream()
+                        .filter(client -> !here.contains(client) && !MirrorIds.isImports(client)));
     }
 
     public @Nullable Summary find(String id) {
@@ -79,14 +99,24 @@ public final class ClientCatalog {
 
     public List<Published> publishedBy(String id) {
         List<Published> found = new ArrayList<>();
-        for (ServiceKey service : services.services()) {
-            publications(service, (client, instance) -> {
-                if (client.equals(id)) {
-                    found.add(new Published(id, service, instance));
-                }
-            });
+        PublisherIndex index = services.publishers();
+        if (isConnection(id)) {
+            index.connections()
+                    .getOrDefault(new ClientId(id), ClientData.EMPTY)
+                    .publications()
+                    .forEach((service, publication) -> publication
+                            .instances()
+                            .forEach(each -> found.add(new Published(id, service, each.instance()))));
+            return found;
         }
-        return found;
+        Collection<ServiceKey> keys = id.endsWith(EPHEMERAL)
+                ? index.servicesOfHeartbeats(id)
+                : index.servicesOfPersistent(id.substring(0, id.length() - PERSISTENT.length()));
+        return keys.stream()
+                .sorted()
+                .flatMap(service -> publishedIn(service).stream())
+                .filter(each -> each.client().equals(id))
+                .toList();
     }
 
     public List<Published> publishedIn(ServiceKey service) {

@@ -3,10 +3,8 @@ package io.registry.server.core.command;
 import io.registry.api.check.Names;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
-import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.port.DistroClock;
-import io.registry.server.core.client.EurekaMark;
 import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.naming.Drain;
 import io.registry.server.core.model.naming.InstanceOverride;
@@ -24,14 +22,14 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Predicate;
 
 /**
  * Previews, starts and removes {@link Drain}s.
  *
- * <p><b>Threading</b>: any thread but the loop, because previews and client targets scan all services.
+ * <p><b>Threading</b>: any thread but the loop, because the preview of a zone scans all services.
  */
 public final class DrainOperator {
 
@@ -164,8 +162,7 @@ public final class DrainOperator {
         int affected = 0;
         int emptiedCount = 0;
         List<ServiceKey> emptied = new ArrayList<>();
-        // An override can move an instance into a zone, so there its registration does not tell.
-        for (ServiceKey key : services.servicesWith(target instanceof OfZone ? instance -> true : drain::covers)) {
+        for (ServiceKey key : new TreeSet<>(services.hosts().mayBeCovered(drain.all()))) {
             ServiceView view = services.viewOrAbsent(key);
             int covered = (int)
                     view.instancesWithReplicas().stream().filter(drain::covers).count();
@@ -278,16 +275,7 @@ public final class DrainOperator {
     /** Returns the drains that name a host, or a network or zone that its address or one of its instances is in. */
     public List<Drain> list(String ip) {
         Drains drains = services.drains();
-        Predicate<String> named = Spellings.of(ip);
-        Predicate<Instance> isThere =
-                instance -> EurekaMark.hostsOf(instance).stream().anyMatch(named);
-        List<Instance> there = drains.all().isEmpty()
-                ? List.of()
-                : services.servicesWith(isThere).stream()
-                        .flatMap(key -> services.viewOrAbsent(key).instancesWithReplicas().stream())
-                        .filter(isThere)
-                        .toList();
-        return drains.concerning(ip, there);
+        return drains.concerning(ip, drains.all().isEmpty() ? List.of() : services.instancesAt(ip));
     }
 
     /** An address has several drains only if they were stored before 2.0.0, or started at the same moment. */

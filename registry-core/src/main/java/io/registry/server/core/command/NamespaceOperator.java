@@ -16,11 +16,10 @@ import io.registry.server.core.service.ServiceManager;
 import java.util.Collection;
 import java.util.List;
 import java.util.NavigableMap;
-import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,8 +70,9 @@ public final class NamespaceOperator {
     }
 
     /** Returns the configuration entries of a namespace. The tree knows the size of a range without visiting it. */
-    public Set<ConfigKey> entries(String namespace) {
-        return ConfigKey.within(namespace, store.state().configuration()).keySet();
+    public SortedSet<ConfigKey> entries(String namespace) {
+        ConfigKey first = new ConfigKey(namespace, "", "");
+        return store.state().configuration().navigableKeySet().subSet(first, after(first.namespace()));
     }
 
     /** Returns a key between those of a namespace and those of the next one. */
@@ -176,7 +176,7 @@ public final class NamespaceOperator {
     }
 
     private CompletionStage<@Nullable Void> deleteIfUnused(String id) {
-        checkNone(id, instances(id, any -> true), "instance", "instances");
+        checkNone(id, services.listedCount(id), "instance", "instances");
         checkNone(id, id.isEmpty() ? 0 : entries(id).size(), "configuration entry", "configuration entries");
         checkNone(id, id.isEmpty() ? 0 : store.state().gray().within(id).size(), "gray release", "gray releases");
         checkNone(id, id.isEmpty() ? 0 : store.state().traffic().rulesOf(id).size(), "traffic rule", "traffic rules");
@@ -192,18 +192,6 @@ public final class NamespaceOperator {
                     "namespace " + id + " has " + count + " " + (count == 1 ? one : many) + " (expected: none)",
                     id);
         }
-    }
-
-    public int services(String namespace, Predicate<ServiceKey> counted) {
-        return (int)
-                services.services(namespace).keySet().stream().filter(counted).count();
-    }
-
-    public int instances(String namespace, Predicate<ServiceKey> counted) {
-        return services.services(namespace).keySet().stream()
-                .filter(counted)
-                .mapToInt(service -> services.viewOrAbsent(service).size())
-                .sum();
     }
 
     private static void check(Namespace namespace) {

@@ -1,7 +1,10 @@
 package io.registry.server.core.command;
 
+import io.registry.api.model.ServiceKey;
+import io.registry.distro.model.ClientId;
 import io.registry.distro.port.DistroClock;
 import io.registry.server.core.client.ClientManager;
+import io.registry.server.core.client.ConnectionDetails;
 import io.registry.server.core.member.ClusterMember;
 import io.registry.server.core.member.Members;
 import io.registry.server.core.member.PeerCall;
@@ -100,19 +103,34 @@ public final class SubscriberSearch {
                         endpoint.app()));
             }
         }
-        clients.connections()
-                .forEach((client, details) -> pushes.subscriptions(
-                                client, service -> filter.matches(client.value(), service))
-                        .forEach((service, filters) -> filters.forEach(clusters -> first.add(new Subscription(
-                                client.value(),
-                                true,
-                                service,
-                                clusters,
-                                details.address().apparent(),
-                                details.remotePort(),
-                                details.version(),
-                                details.appName())))));
+        ServiceKey wanted = filter.service();
+        if (wanted == null) {
+            ClientId client = new ClientId(filter.client());
+            pushes.subscriptions(client)
+                    .forEach((service, filters) -> filters.forEach(clusters -> add(first, client, service, clusters)));
+        } else {
+            List<ServiceKey> matching =
+                    filter.part() ? pushes.subscribedServices(service -> filter.matches("", service)) : List.of(wanted);
+            for (ServiceKey service : matching) {
+                pushes.forSubscribers(service, (client, clusters) -> add(first, client, service, clusters));
+            }
+        }
         return first.toSubscriptions();
+    }
+
+    private void add(Subscriptions.First first, ClientId client, ServiceKey service, String clusters) {
+        ConnectionDetails details = clients.details(client);
+        if (details != null) {
+            first.add(new Subscription(
+                    client.value(),
+                    true,
+                    service,
+                    clusters,
+                    details.address().apparent(),
+                    details.remotePort(),
+                    details.version(),
+                    details.appName()));
+        }
     }
 
     /** The unconsumed part of one member's page. {@code member} is null for this node. */

@@ -23,9 +23,7 @@ public record Subscription(
         String app)
         implements Comparable<Subscription> {
 
-    private static final Comparator<Subscription> ORDER = Comparator.comparing(Subscription::service)
-            .thenComparing(Subscription::ip)
-            .thenComparingInt(Subscription::ownPort)
+    private static final Comparator<Subscription> AT_ONE_HOST = Comparator.comparingInt(Subscription::ownPort)
             .thenComparing(Subscription::app)
             .thenComparing(Subscription::agent)
             .thenComparing(Subscription::clusters)
@@ -50,6 +48,9 @@ public record Subscription(
 
     @Override
     public int compareTo(Subscription other) {
-        return ORDER.compare(this, other);
+        if (!service.equals(other.service)) {
+            return service.compareTo(other.service);
+        }
+        return ip.equals(other.ip) ? AT_ONE_HOST.compare(this, other) : ip.compareTo(other.ip);
     }
 }

@@ -3,7 +3,6 @@ package io.registry.server.core.member;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
 /** A sorted page of one member's subscriptions. {@code more} is true if further pages follow. */
@@ -31,12 +30,12 @@ public record Subscriptions(List<Subscription> entries, boolean more) {
         return this;
     }
 
-    /** Collects one page from unsorted input, holding only that page in memory. */
+    /** Collects one page from unsorted input, holding at most two pages in memory. Input that is nearly in order is cheap. */
     public static final class First {
 
         private final @Nullable Subscription after;
         private final int max;
-        private final PriorityQueue<Subscription> kept = new PriorityQueue<>(Collections.reverseOrder());
+        private final List<Subscription> kept = new ArrayList<>();
         private boolean more;
 
         /** Keeps the first {@code max} entries that follow {@code after}; null starts at the beginning. */
@@ -50,16 +49,22 @@ public record Subscriptions(List<Subscription> entries, boolean more) {
                 return;
             }
             kept.add(subscription);
+            if (kept.size() > 2L * max) {
+                trim();
+            }
+        }
+
+        private void trim() {
+            Collections.sort(kept);
             if (kept.size() > max) {
-                kept.remove();
+                kept.subList(max, kept.size()).clear();
                 more = true;
             }
         }
 
         public Subscriptions toSubscriptions() {
-            List<Subscription> entries = new ArrayList<>(kept);
-            Collections.sort(entries);
-            return new Subscriptions(entries, more);
+            trim();
+            return new Subscriptions(kept, more);
         }
     }
 }

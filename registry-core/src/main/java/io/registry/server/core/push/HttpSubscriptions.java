@@ -26,6 +26,7 @@ public final class HttpSubscriptions {
     private static final Duration LEASE_TIME = Duration.ofSeconds(30);
 
     private static final Duration SWEEP = Duration.ofSeconds(5);
+    private static final String ID_PREFIX = "udp:";
 
     /** Estimated memory on top of an ordinary subscription, excluding strings. */
     private static final long LEASE_BYTES = 256;
@@ -95,7 +96,7 @@ public final class HttpSubscriptions {
      * pushes arrive.
      */
     public CompletionStage<ServiceAnswer> renew(ServiceKey service, Selection selection, Endpoint endpoint) {
-        ClientId client = new ClientId("udp:" + endpoint.address());
+        ClientId client = new ClientId(ID_PREFIX + endpoint.address());
         return loop.call(() -> {
             Key key = new Key(client, service, selection.clusters());
             Lease known = leases.get(key);
@@ -132,6 +133,12 @@ public final class HttpSubscriptions {
     public @Nullable Endpoint endpoint(SubscriptionState subscription) {
         Lease lease = leases.get(new Key(subscription.client(), subscription.service(), subscription.clusters()));
         return lease == null ? null : lease.endpoint;
+    }
+
+    /** Returns the IP address of a subscriber, or null if it is not one of these. */
+    public static @Nullable String ipOf(ClientId client) {
+        String id = client.value();
+        return id.startsWith(ID_PREFIX) ? id.substring(ID_PREFIX.length(), id.lastIndexOf(':')) : null;
     }
 
     public int size() {

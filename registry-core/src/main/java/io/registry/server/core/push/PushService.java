@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -86,7 +87,13 @@ public final class PushService implements Consumer<RegistryEvent> {
     private final WithheldLists withheld;
     private final SubscriptionBytes bytes;
     final Map<ClientId, Subscriber> subscribers = new ConcurrentHashMap<>();
-    private final Map<ServiceKey, Topic> topics = new LinkedHashMap<>();
+    final Map<ServiceKey, Topic> topics = new ConcurrentHashMap<>();
+
+    /**
+     * The last revision of a service that may list a host which the service has lost since. {@link SubscriptionState} removes
+     * an entry when it finds all subscribers past it.
+     */
+    final Map<Topic, Long> lostHosts = new ConcurrentHashMap<>();
 
     /** By namespace, how many of its services have consumers. */
     private final Map<String, Integer> consumedServices = new ConcurrentHashMap<>();
@@ -375,6 +382,14 @@ public final class PushService implements Consumer<RegistryEvent> {
         }
     }
 
+    /** Notes that a service is about to lose a host, which its subscribers may keep for longer. */
+    public void losesHost(ServiceKey service) {
+        Topic topic = topics.get(service);
+        if (topic != null) {
+            lostHosts.merge(topic, services.revision(service), Math::max);
+        }
+    }
+
     /** Returns how many subscriptions there are. From any thread. */
     public int slots() {
         return slots;
@@ -437,6 +452,19 @@ public final class PushService implements Consumer<RegistryEvent> {
     /** Returns the subscriptions whose list is too large to send. */
     public List<WithheldList> withheld() {
         return withheld.list();
+    }
+
+    /** Returns those of the services with subscribers that are wanted, in order. From any thread. */
+    public List<ServiceKey> subscribedServices(Predicate<ServiceKey> wanted) {
+        return topics.keySet().stream().filter(wanted).sorted().toList();
+    }
+
+    /** Visits the client and the filter of each subscription of a service. From any thread. */
+    public void forSubscribers(ServiceKey service, BiConsumer<ClientId, String> each) {
+        Topic topic = topics.get(service);
+        if (topic != null) {
+            topic.slots.forEach(slot -> each.accept(slot.subscriber.client, slot.selection.clusters()));
+        }
     }
 
     /** Returns the services that a client subscribes to, with the filters. From any thread. */
@@ -702,6 +730,7 @@ public final class PushService implements Consumer<RegistryEvent> {
             }
             if (slot.topic.slots.isEmpty()) {
                 topics.remove(slot.topic.service);
+                lostHosts.remove(slot.topic);
                 slot.topic.deltas.clear();
             }
         }

@@ -26,6 +26,9 @@ final class PushSlot {
 
     final Subscriber subscriber;
     final Topic topic;
+
+    /** Its place among the slots of the topic. */
+    final long number;
     /** The clusters identify the subscription; a subscriber that repeats it may name another zone. */
     volatile Selection selection;
 
@@ -101,6 +104,7 @@ final class PushSlot {
     PushSlot(Subscriber subscriber, Topic topic, Selection selection) {
         this.subscriber = subscriber;
         this.topic = topic;
+        this.number = topic.arrivals++;
         this.selection = selection;
     }
 
@@ -169,6 +173,15 @@ final class PushSlot {
             acknowledgedView = view;
         }
         acknowledgedRevision = Math.max(acknowledgedRevision, view.revision());
+    }
+
+    /** Returns whether the subscriber certainly uses a list that is newer than a revision. From any thread. */
+    boolean isPast(long revision) {
+        PastView acknowledged = acknowledgedView;
+        PastView nonEmpty = lastNonEmpty;
+        return acknowledged != null
+                && acknowledged.revision() > revision
+                && (nonEmpty == null || nonEmpty.revision() > revision);
     }
 
     /** Returns the time of the oldest unacknowledged change, if there is one. From any thread. */

@@ -2,10 +2,13 @@ package io.registry.server.core.push;
 
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.model.ClientId;
+import io.registry.server.core.service.HostIndex;
 import io.registry.server.core.service.PastView;
 import io.registry.server.core.service.Viewer;
-import java.util.List;
+import java.util.Collection;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,18 +26,39 @@ public record SubscriptionState(
         PastView acknowledged,
         @Nullable PastView lastNonEmpty,
         long behindSinceNanos) {
-    /** Visits the subscriptions of one service, or of all if it is null. From any thread. */
-    public static void forEach(PushService pushes, @Nullable ServiceKey service, Consumer<SubscriptionState> each) {
+    /** Visits the subscriptions of one service. From any thread, like the other visits. */
+    public static void forEach(PushService pushes, ServiceKey service, Consumer<SubscriptionState> each) {
+        Topic topic = pushes.topics.get(service);
+        if (topic != null) {
+            visit(topic.slots, each);
+        }
+    }
+
+    public static void forClients(PushService pushes, Predicate<ClientId> wanted, Consumer<SubscriptionState> each) {
         for (Subscriber subscriber : pushes.subscribers.values()) {
-            if (service == null) {
+            if (wanted.test(subscriber.client)) {
                 subscriber.slots.values().forEach(slots -> visit(slots, each));
-            } else {
-                visit(subscriber.slots.getOrDefault(service, List.of()), each);
             }
         }
     }
 
-    private static void visit(List<PushSlot> slots, Consumer<SubscriptionState> each) {
+    /**
+     * Visits at least the subscriptions whose subscriber may know an instance at certain hosts.
+     *
+     * @param listing the services that the {@link HostIndex} has just named for these hosts
+     */
+    public static void forHolders(PushService pushes, Set<ServiceKey> listing, Consumer<SubscriptionState> each) {
+        listing.forEach(service -> forEach(pushes, service, each));
+        pushes.lostHosts.forEach((topic, revision) -> {
+            if (topic.slots.stream().allMatch(slot -> slot.isPast(revision))) {
+                pushes.lostHosts.remove(topic, revision);
+            } else if (!listing.contains(topic.service)) {
+                visit(topic.slots, each);
+            }
+        });
+    }
+
+    private static void visit(Collection<PushSlot> slots, Consumer<SubscriptionState> each) {
         for (PushSlot slot : slots) {
             PastView acknowledged = slot.acknowledgedView;
             if (acknowledged != null) {

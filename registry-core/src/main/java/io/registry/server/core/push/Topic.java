@@ -1,20 +1,29 @@
 package io.registry.server.core.push;
 
 import io.registry.api.model.ServiceKey;
-import java.util.LinkedHashSet;
+import java.util.Comparator;
 import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A service with subscribers.
  *
- * <p><b>Threading</b>: on the loop; {@link #changedSinceNanos} may be called from any thread.
+ * <p><b>Threading</b>: on the loop; {@link #changedSinceNanos} and {@link #slots} may be read from any thread.
  */
 final class Topic {
 
+    private static final Comparator<PushSlot> BY_ARRIVAL = (one, other) -> Long.compare(one.number, other.number);
+
     final ServiceKey service;
-    final Set<PushSlot> slots = new LinkedHashSet<>();
+
+    /** In the order of their arrival. */
+    final Set<PushSlot> slots = new ConcurrentSkipListSet<>(BY_ARRIVAL);
+
+    /** How many slots it has ever had. */
+    long arrivals;
+
     final Deltas deltas = new Deltas();
 
     /** How many of the slots are those of {@link Pusher#isConsumer consumers}. */

@@ -7,6 +7,7 @@ import io.registry.api.model.ServiceKey;
 import io.registry.server.core.client.InstanceBytes;
 import io.registry.server.core.command.Readiness;
 import io.registry.server.core.model.naming.Traffic;
+import io.registry.server.core.service.Drains;
 import io.registry.server.core.service.ReferenceTime;
 import io.registry.server.core.service.Selection;
 import io.registry.server.core.service.ServiceAnswer;
@@ -132,5 +133,9 @@ public final class Discovery {
     /** Returns the {@link #payload} with the time by which clients order their lists. */
     public ServiceAnswer answer(ServiceKey key, Selection selection) {
         return services.viewOrAbsent(key).answer(selection, time);
+    }
+
+    public Drains drains() {
+        return services.drains();
     }
 }

@@ -1,5 +1,6 @@
 package io.registry.server.core.service;
 
+import com.google.common.collect.Sets;
 import io.registry.api.model.Instance;
 import io.registry.server.core.client.EurekaMark;
 import io.registry.server.core.model.naming.Drain;
@@ -58,6 +59,11 @@ public final class Drains {
         return !all.isEmpty() && !idsCovering(instance).isEmpty();
     }
 
+    /** Disables an instance if it is {@linkplain #covers covered}. */
+    public Instance applyTo(Instance instance) {
+        return covers(instance) ? instance.with(instance.weight(), false, instance.metadata()) : instance;
+    }
+
     public List<Drain> covering(Instance instance) {
         Set<String> ids = idsCovering(instance);
         return all.stream().filter(drain -> ids.contains(drain.id())).toList();
@@ -94,6 +100,17 @@ public final class Drains {
     /** Returns the id of the drain of exactly this network, however it is spelled, or null. */
     public @Nullable String idOfNetwork(String network) {
         return idsByNetwork.ofNetwork(network);
+    }
+
+    /** Returns the drains that may cover an instance in only one of two sets. */
+    @SuppressWarnings("ReferenceEquality") // zones are compared by identity
+    List<Drain> differingFrom(Drains other) {
+        Set<Drain> mine = new HashSet<>(all);
+        Set<Drain> theirs = new HashSet<>(other.all);
+        return Sets.union(mine, theirs).stream()
+                .filter(drain -> mine.contains(drain) != theirs.contains(drain)
+                        || (!drain.zone().isEmpty() && zones != other.zones))
+                .toList();
     }
 
     /** Returns whether this is the index of these drains and zones. */

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Holdings {
 
-    /** The record and the timer that each instance with heartbeats has to itself, as measured. */
-    public static final int HEARTBEAT_BYTES = 400;
+    /** The record, the timer and the indexed name that each instance with heartbeats has to itself. */
+    public static final int HEARTBEAT_BYTES = 520;
 
     private final Reserve<HolderId> services;
     private final Reserve<HolderId> instances;

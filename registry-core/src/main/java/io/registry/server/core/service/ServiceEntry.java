@@ -3,6 +3,7 @@ package io.registry.server.core.service;
 import io.registry.api.model.ServiceKey;
 import io.registry.server.core.client.HolderId;
 import java.lang.ref.SoftReference;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +30,20 @@ final class ServiceEntry {
 
     final PublishedAddresses addresses = new PublishedAddresses();
 
-    ServiceEntry(ServiceKey key, ServiceState state, long nowMillis) {
+    /** The counts of its namespace. */
+    final Counts namespace;
+
+    /** What it adds to the instances there. Written on the loop. */
+    volatile int counted;
+
+    /** Whether an override may give an instance another host. Written on the loop. */
+    boolean overridesHost;
+
+    /** The services of a namespace, and their instances without those that are only retained. */
+    record Counts(AtomicInteger services, AtomicInteger instances) {}
+
+    ServiceEntry(ServiceKey key, ServiceState state, Counts namespace, long nowMillis) {
+        this.namespace = namespace;
         this.key = key;
         this.state = state;
         this.emptySinceMillis = nowMillis;
@@ -51,6 +65,12 @@ final class ServiceEntry {
         state = next;
         // Otherwise the old revision's bytes would stay in memory until the next read.
         view = null;
+    }
+
+    /** Replaces the drains with some that cover the same instances here, so the view stays. */
+    void useDrains(Drains drains) {
+        ServiceState now = state;
+        state = now.withDrains(now.revision(), drains);
     }
 
     ServiceView view() {

@@ -12,6 +12,7 @@ import io.registry.distro.model.HybridClock;
 import io.registry.distro.port.DistroClock;
 import io.registry.distro.port.DistroTimer;
 import io.registry.server.core.client.ClientData;
+import io.registry.server.core.client.EurekaMark;
 import io.registry.server.core.client.HeartbeatIds;
 import io.registry.server.core.client.HolderId;
 import io.registry.server.core.client.InstanceBytes;
@@ -33,8 +34,10 @@ import io.registry.server.core.model.naming.Traffic;
 import io.registry.server.core.persistent.PersistentChange;
 import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.core.persistent.PersistentStore;
+import io.registry.server.net.ip.Spellings;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -42,6 +45,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -75,6 +79,9 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
     private final WarmUps warmUps;
     private final Map<ServiceKey, ServiceEntry> byKey = new ConcurrentHashMap<>();
     private final ConcurrentSkipListMap<ServiceKey, ServiceEntry> inOrder = new ConcurrentSkipListMap<>();
+    private final HostIndex hosts = new HostIndex(byKey.keySet());
+    private final PublisherIndex publishers = new PublisherIndex();
+    private final Map<String, ServiceEntry.Counts> byNamespace = new ConcurrentHashMap<>();
     private final AtomicInteger instances = new AtomicInteger();
     private final AtomicInteger distinctInstances = new AtomicInteger();
     private final AtomicLong keysRevision = new AtomicLong();
@@ -83,6 +90,12 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
     private Holdings holdings = new Holdings(Integer.MAX_VALUE, Integer.MAX_VALUE, Integer.MAX_VALUE, memory);
     private long revision;
     private volatile Drains drains = Drains.NONE;
+
+    /** The services whose state has {@link #drains}. The others have none, so that a drain need not visit them. On the loop. */
+    private final Set<ServiceEntry> drained = new HashSet<>();
+
+    /** The last revision when the drains changed. */
+    private long drainsRevision;
 
     /** The stored drains from which {@link #drains} was derived. */
     private Map<String, Drain> storedDrains = Map.of();
@@ -226,11 +239,21 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
         return inOrder.subMap(new ServiceKey(namespace, group, ""), new ServiceKey(namespace, group + '\0', ""));
     }
 
-    /** Scans for the services with a matching instance, as registered; in order. From any thread. */
-    public List<ServiceKey> servicesWith(Predicate<Instance> test) {
-        return inOrder.values().stream()
-                .filter(entry -> entry.state().anyMatch(test))
-                .map(ServiceEntry::key)
+    public HostIndex hosts() {
+        return hosts;
+    }
+
+    public PublisherIndex publishers() {
+        return publishers;
+    }
+
+    /** Returns the instances at a host in all services, as {@link ServiceView#instancesWithReplicas}. From any thread. */
+    public List<Instance> instancesAt(String host) {
+        Predicate<String> named = Spellings.of(host);
+        return hosts.mayList(List.of(host)).stream()
+                .sorted()
+                .flatMap(key -> viewOrAbsent(key).instancesWithReplicas().stream())
+                .filter(instance -> EurekaMark.hostsOf(instance).stream().anyMatch(named))
                 .toList();
     }
 
@@ -251,6 +274,22 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
 
     public int serviceCount() {
         return byKey.size();
+    }
+
+    public int serviceCount(String namespace) {
+        ServiceEntry.Counts counts = byNamespace.get(namespace);
+        return counts == null ? 0 : counts.services().get();
+    }
+
+    /** Returns the sum of {@link ServiceView#size} in a namespace. */
+    public int listedCount(String namespace) {
+        ServiceEntry.Counts counts = byNamespace.get(namespace);
+        int count = counts == null ? 0 : counts.instances().get();
+        for (ServiceKey key : hosts.irregular()) {
+            ServiceEntry entry = key.namespace().equals(namespace) ? byKey.get(key) : null;
+            count += entry == null ? 0 : entry.view().size() - entry.counted;
+        }
+        return count;
     }
 
     /** Returns how many instances are published, the same one counted once for each of its publishers. */
@@ -307,6 +346,7 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
     public void changed(DistroChange<ServiceKey, ClientData> change) {
         ClientData before = data(change.before());
         ClientData after = data(change.after());
+        publishers.publishes(change.client(), after);
         Collection<ServiceKey> keys = change.keys();
         if (keys.isEmpty() && followsTimeout(change)) {
             keys = after.publications().keySet();
@@ -345,11 +385,13 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
             ServiceState state = entry.state();
             // The record may have new objects with the same content.
             count(entry, client, state.publications().get(client), publication);
-            entry.publish(state.withEphemeral(
-                    state.revision(),
-                    state.publications().plus(client, new Published(held.version(), publication)),
-                    state.held(),
-                    state.leftOnPurpose()));
+            install(
+                    entry,
+                    state.withEphemeral(
+                            state.revision(),
+                            state.publications().plus(client, new Published(held.version(), publication)),
+                            state.held(),
+                            state.leftOnPurpose()));
         });
     }
 
@@ -364,7 +406,7 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
             @Nullable Publication old,
             @Nullable Publication now) {
         ServiceEntry entry = entry(key, true);
-        ServiceState state = warmed(key, entry.state(), change, old, now);
+        ServiceState state = warmed(key, drainedFor(entry.state(), instances(now)), change, old, now);
         ClientId client = change.client();
         TreePMap<ClientId, Published> publications = with(state.publications(), client, change.after(), now);
         int addresses = entry.addresses.size();
@@ -386,8 +428,20 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
             publish(entry, state.withEphemeral(++revision, publications, verdict.held(), onPurpose));
         } else {
             // All lost instances are retained, so the list is unchanged and needs no push.
-            entry.publish(state.withEphemeral(state.revision(), publications, verdict.held(), onPurpose));
+            install(entry, state.withEphemeral(state.revision(), publications, verdict.held(), onPurpose));
         }
+    }
+
+    /** Returns the state with the drains in force, if they cover one of its new instances. */
+    private ServiceState drainedFor(ServiceState state, List<InstanceBytes> arriving) {
+        if (!drains.all().isEmpty() && state.drains().all().isEmpty()) {
+            for (InstanceBytes each : arriving) {
+                if (drains.covers(state.overridden(each.instance()))) {
+                    return state.withDrains(state.revision(), drains);
+                }
+            }
+        }
+        return state;
     }
 
     /** Returns the state in which the new instances of a publication warm up. */
@@ -423,6 +477,7 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
     @Override
     public void follow(DistroChange<ServiceKey, ClientData> change) {
         ClientData after = data(change.after());
+        publishers.publishes(change.client(), after);
         for (ServiceKey key : change.keys()) {
             Publication now = after.about(key);
             ServiceEntry known = byKey.get(key);
@@ -434,19 +489,21 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
                 continue;
             }
             ServiceEntry entry = entry(key, true);
-            ServiceState state = entry.state();
+            ServiceState state = drainedFor(entry.state(), instances(now));
             count(entry, change.client(), shown, now);
+            TreePMap<ClientId, Published> publications =
+                    with(state.publications(), change.client(), change.after(), now);
+            int addresses = entry.addresses.size();
+            entry.addresses.recount(publications.values());
+            distinctInstances.addAndGet(entry.addresses.size() - addresses);
             publish(
                     entry,
                     state.withEphemeral(
                             ++revision,
-                            with(state.publications(), change.client(), change.after(), now),
+                            publications,
                             TreePMap.empty(),
                             now == null ? onPurpose(change.cause()) : state.leftOnPurpose()));
             protection.forget(key);
-            int addresses = entry.addresses.size();
-            entry.addresses.recount(entry.state().publications().values());
-            distinctInstances.addAndGet(entry.addresses.size() - addresses);
         }
     }
 
@@ -455,6 +512,7 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
         Publication old = shown == null ? null : shown.publication();
         instances.addAndGet((now == null ? 0 : now.size()) - (old == null ? 0 : old.size()));
         holdings.replaced(entry, client, old, now, origins.present());
+        hosts.replaced(entry.key(), old, now);
     }
 
     private static TreePMap<ClientId, Published> with(
@@ -511,7 +569,7 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
         refreshTraffic();
         ServiceKey key = change.service();
         if (key == null) {
-            // The store may be ahead of this change, so a burst of drains costs one scan.
+            // The store may be ahead of this change, so a burst of drains is applied at once.
             if (!store.state().drains().equals(storedDrains)) {
                 refreshDrains();
             }
@@ -539,9 +597,10 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
         boolean ephemeral =
                 metadata != null ? metadata.ephemeral() : all.instances().isEmpty();
         ServiceEntry entry = entry(key, ephemeral);
-        ServiceState state = entry.state();
+        ServiceState state = entry.state().withDrains(entry.state().revision(), drains);
         PersistentState.Service stored = all.withOverrides(
                 overrides.updated(key, state.stored().overrides(), targets, all.overrides(), change.cause()));
+        entry.overridesHost |= overridesHost(stored, targets);
         TreePMap<String, InstanceBytes> persistent = state.persistent();
         int before = persistent.size();
         List<InstanceBytes> arrived = new ArrayList<>();
@@ -556,6 +615,8 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
                 Source source = logged(key, address, now == null ? "deregistered" : "registered", change.restored());
                 urgent |= instanceEvents.ofStored(entry, source, listOf(old), listOf(bytes));
                 persistent = bytes == null ? persistent.minus(address) : persistent.plus(address, bytes);
+                hosts.replaced(entry.key(), old, bytes);
+                publishers.persistent(entry.key(), address, bytes != null);
                 if (old != null) {
                     holdings.persistent(entry, old, false);
                 }
@@ -592,6 +653,12 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
         }
     }
 
+    private static boolean overridesHost(PersistentState.Service stored, Collection<OverrideTarget> targets) {
+        return targets.stream()
+                .map(stored.overrides()::get)
+                .anyMatch(override -> override != null && override.metadata().containsKey(EurekaMark.IP_KEY));
+    }
+
     /** Applies the stored zones and rules. If they have changed, each service that they concern gets one revision. */
     @SuppressWarnings("ReferenceEquality") // every edit makes a new value
     private void refreshTraffic() {
@@ -613,7 +680,7 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
         }
     }
 
-    /** Applies the stored drains that have not expired. Scans all instances if they have changed. On the loop. */
+    /** Applies the stored drains that have not expired. On the loop. */
     void refreshDrains() {
         long now = clock.wallMillis();
         Map<String, Drain> stored = store.state().drains();
@@ -622,17 +689,8 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
         Drains before = drains;
         boolean changed = !before.isOf(live, zones);
         if (changed) {
-            Drains after = new Drains(live, zones);
-            drains = after;
-            Predicate<Instance> affected = instance -> before.covers(instance) != after.covers(instance);
-            for (ServiceEntry entry : inOrder.values()) {
-                ServiceState state = entry.state();
-                if (state.anyMatch(instance -> affected.test(state.overridden(instance)))) {
-                    publish(entry, state.withDrains(++revision, after));
-                } else {
-                    entry.publish(state.withDrains(state.revision(), after));
-                }
-            }
+            drains = new Drains(live, zones);
+            applyDrains(before, drains);
             before.all().stream()
                     .filter(drain -> drain.isExpired(now))
                     .forEach(drain -> events.publish(new RegistryEvent.DrainEnded(drain, null)));
@@ -641,6 +699,24 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
             events.publish(new RegistryEvent.DrainsChanged());
         }
         storedDrains = stored;
+    }
+
+    private void applyDrains(Drains before, Drains after) {
+        for (ServiceKey key : new TreeSet<>(hosts.mayBeCovered(after.differingFrom(before)))) {
+            ServiceEntry entry = Objects.requireNonNull(byKey.get(key));
+            if (entry.state().anyOverridden(instance -> before.covers(instance) != after.covers(instance))) {
+                publish(entry, entry.state().withDrains(++revision, after));
+            }
+        }
+        // Otherwise each drained service could keep another set of drains in memory.
+        drained.removeIf(entry -> {
+            ServiceState state = entry.state();
+            boolean covered = !after.all().isEmpty()
+                    && (state.revision() <= drainsRevision || state.anyOverridden(after::covers));
+            entry.useDrains(covered ? after : Drains.NONE);
+            return !covered;
+        });
+        drainsRevision = revision;
     }
 
     /** Stops applying expired overrides. They are removed from the store later. On the loop. */
@@ -715,6 +791,13 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
         inOrder.remove(key);
         keysRevision.incrementAndGet();
         withoutInstances.remove(entry);
+        drained.remove(entry);
+        if (entry.overridesHost) {
+            hosts.irregularChange(key, false);
+        }
+        if (entry.namespace.services().decrementAndGet() == 0) {
+            byNamespace.remove(key.namespace());
+        }
         holdings.assign(entry, null);
         protection.forget(key);
         events.publish(new RegistryEvent.ServiceRemoved(key));
@@ -748,10 +831,14 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
                     stored,
                     AddressOverrides.NONE.updated(
                             stored.overrides().keySet(), stored.overrides().keySet()),
-                    drains,
+                    Drains.NONE,
                     Routing.NONE.under(traffic.ruleInForce(key), zones),
                     false);
-            entry = new ServiceEntry(key, empty, clock.monotonicMillis());
+            ServiceEntry.Counts namespace = byNamespace.computeIfAbsent(
+                    key.namespace(), any -> new ServiceEntry.Counts(new AtomicInteger(), new AtomicInteger()));
+            namespace.services().incrementAndGet();
+            entry = new ServiceEntry(key, empty, namespace, clock.monotonicMillis());
+            entry.overridesHost = overridesHost(stored, stored.overrides().keySet());
             byKey.put(key, entry);
             inOrder.put(key, entry);
             keysRevision.incrementAndGet();
@@ -775,11 +862,31 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
             withoutInstances.remove(entry);
         }
         boolean urgent = outOfTraffic || had != has || entry.state().ephemeral() != next.ephemeral();
-        entry.publish(next);
+        install(entry, next);
         warmUps.changed(entry.key(), next.routing());
         events.publish(new RegistryEvent.ServiceChanged(entry.key(), next.revision(), urgent));
         if (had != has) {
             events.publish(new RegistryEvent.ServicePresence(entry.key(), has));
         }
+    }
+
+    /** Makes a state the present one, with or without a new revision. */
+    private void install(ServiceEntry entry, ServiceState next) {
+        boolean wasIrregular = entry.overridesHost || !entry.state().held().isEmpty();
+        entry.overridesHost &= !next.stored().overrides().isEmpty();
+        boolean retains = !next.held().isEmpty();
+        if (wasIrregular || retains) {
+            hosts.irregularChange(entry.key(), retains || entry.overridesHost);
+        }
+        // An instance may be retained some time after it has left.
+        ServiceState state = retains ? next.withDrains(next.revision(), drains) : next;
+        if (!state.drains().all().isEmpty()) {
+            drained.add(entry);
+        }
+        int count =
+                state.ephemeral() ? entry.addresses.size() : state.persistent().size();
+        entry.namespace.instances().addAndGet(count - entry.counted);
+        entry.counted = count;
+        entry.publish(state);
     }
 }

@@ -24,7 +24,7 @@ import org.pcollections.TreePMap;
  * @param persistent persistent instances by {@code ip:port}
  * @param stored the service's state in the persistent store
  * @param addressOverrides the index of the overrides in {@code stored}
- * @param drains all drains in force, including those that cover nothing here
+ * @param drains all drains in force, or none if they cover nothing here
  * @param routing the traffic rule in force
  * @param leftOnPurpose whether the last removed instance was deregistered rather than lost
  */
@@ -97,8 +97,12 @@ record ServiceState(
 
     /** Applies the service's overrides, and then the drains, to an instance. */
     Instance shown(Instance registered) {
-        Instance shown = overridden(registered);
-        return drains.covers(shown) ? shown.with(shown.weight(), false, shown.metadata()) : shown;
+        return drains.applyTo(overridden(registered));
+    }
+
+    /** Tests the visible instances with their overrides, without building a view. */
+    boolean anyOverridden(Predicate<Instance> test) {
+        return anyMatch(instance -> test.test(overridden(instance)));
     }
 
     /** Returns the instances that are listed only because mass-loss protection retains them. */

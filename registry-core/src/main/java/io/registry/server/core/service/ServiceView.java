@@ -214,7 +214,7 @@ public final class ServiceView {
         return all;
     }
 
-    /** Applies this service's overrides, and then the drains, to an instance. */
+    /** Applies this service's overrides to an instance, and then the drains if it is one of this view's. */
     public Instance withOverrides(Instance registered) {
         return state.shown(registered);
     }

@@ -18,7 +18,6 @@ import io.registry.server.http.Subject;
 import io.registry.server.metrics.PushMetrics;
 import java.lang.management.ManagementFactory;
 import java.lang.management.OperatingSystemMXBean;
-import java.util.Collection;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -113,9 +112,8 @@ final class MetricsRoutes {
     }
 
     private Metrics count(Api api) {
-        Collection<String> ids = catalog.ids();
-        long ephemeral = ids.stream().filter(id -> id.endsWith("#true")).count();
-        long persistent = ids.stream().filter(id -> id.endsWith("#false")).count();
+        ClientCatalog.Counts counts = catalog.counts();
+        int all = counts.connections() + counts.ephemeral() + counts.persistent();
         OperatingSystemMXBean system = ManagementFactory.getOperatingSystemMXBean();
         boolean withSystem = api != Api.V3;
         return new Metrics(
@@ -124,11 +122,11 @@ final class MetricsRoutes {
                 services.instanceCount(),
                 pushes.slots(),
                 api == Api.V1 ? services.instanceCount() : null,
-                ids.size(),
+                all,
                 clients.connections().size(),
-                ephemeral,
-                persistent,
-                ids.size(),
+                counts.ephemeral(),
+                counts.persistent(),
+                all,
                 withSystem ? cpu(system) : null,
                 withSystem ? finite(system.getSystemLoadAverage()) : null,
                 withSystem ? memory(system) : null);

@@ -298,7 +298,7 @@ public final class NamespaceRoutes {
     }
 
     private Row row(HttpCall call, String id, String name, String description, int type) {
-        int entries = policy.countReadable(call.caller(), namespaces.entries(id));
+        int entries = policy.countReadable(call.caller(), id, namespaces.entries(id));
         return new Row(id, name, description.isEmpty() ? null : description, 200, entries, type);
     }
 }

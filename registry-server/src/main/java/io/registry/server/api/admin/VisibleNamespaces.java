@@ -6,6 +6,8 @@ import io.registry.server.auth.Principal;
 import io.registry.server.auth.Resource;
 import io.registry.server.core.command.NamespaceOperator;
 import io.registry.server.core.model.naming.Namespace;
+import io.registry.server.core.service.ServiceManager;
+import io.registry.server.diagnostics.ServiceCounts;
 import io.registry.server.http.Access;
 import io.registry.server.http.Cost;
 import io.registry.server.http.HttpCall;
@@ -37,9 +39,11 @@ final class VisibleNamespaces {
             @Nullable Integer entries) {}
 
     private final NamespaceOperator namespaces;
+    private final ServiceManager services;
     private final AccessPolicy policy;
 
-    VisibleNamespaces(NamespaceOperator namespaces, AccessPolicy policy) {
+    VisibleNamespaces(NamespaceOperator namespaces, ServiceManager services, AccessPolicy policy) {
+        this.services = services;
         this.namespaces = namespaces;
         this.policy = policy;
     }
@@ -72,15 +76,17 @@ final class VisibleNamespaces {
 
     private Row row(Principal caller, String id, boolean counts) {
         Namespace named = namespaces.find(id);
-        boolean services = counts && policy.mayBrowse(caller, Resource.namespace(id));
+        ServiceCounts visible = counts && policy.mayBrowse(caller, Resource.namespace(id))
+                ? ServiceCounts.of(services, policy, caller, id)
+                : null;
         boolean entries = counts && policy.mayBrowse(caller, Resource.entries(id));
         return new Row(
                 id,
                 named == null ? id : named.name(),
                 named == null ? "" : named.description(),
                 namespaces.exists(id),
-                services ? namespaces.services(id, policy.readableServices(caller)) : null,
-                services ? namespaces.instances(id, policy.readableServices(caller)) : null,
-                entries ? policy.countReadable(caller, namespaces.entries(id)) : null);
+                visible == null ? null : visible.services(),
+                visible == null ? null : visible.instances(),
+                entries ? policy.countReadable(caller, id, namespaces.entries(id)) : null);
     }
 }

@@ -226,7 +226,12 @@ final class Comparer {
             OtherSide.Service there = other.service(before.key());
             PersistentState stored = state.get();
             List<Difference> found = Differences.between(
-                    config, view, stored.service(before.key()).at(wallMillis.getAsLong()), there, refusals);
+                    config,
+                    view,
+                    discovery.drains(),
+                    stored.service(before.key()).at(wallMillis.getAsLong()),
+                    there,
+                    refusals);
             Remarks made = Differences.remarks(view, there, found, stored);
             remarks.compute(before.key(), (key, old) -> made.isEmpty() ? null : made);
             return before.next(basis, view, there, found, wallMillis.getAsLong());

@@ -7,6 +7,7 @@ import io.registry.server.core.client.MirrorIds;
 import io.registry.server.core.model.naming.OverrideTarget;
 import io.registry.server.core.persistent.ImportMark;
 import io.registry.server.core.persistent.PersistentState;
+import io.registry.server.core.service.Drains;
 import io.registry.server.core.service.ServiceView;
 import io.registry.server.mirror.report.Difference.Cause;
 import io.registry.server.mirror.report.Difference.Reason;
@@ -42,6 +43,7 @@ final class Differences {
 
     private final MirrorConfig config;
     private final ServiceView view;
+    private final Drains drains;
 
     /** A service without instances has no view that would show its overrides. */
     private final PersistentState.Service stored;
@@ -55,12 +57,14 @@ final class Differences {
     private Differences(
             MirrorConfig config,
             ServiceView view,
+            Drains drains,
             PersistentState.Service stored,
             List<Instance> there,
             boolean consumedThere,
             List<MirrorStatus.Refusal> refusals) {
         this.config = config;
         this.view = view;
+        this.drains = drains;
         this.stored = stored;
         this.here = side(view.instances(), config.imports());
         this.there = side(there, config.exports());
@@ -83,6 +87,7 @@ final class Differences {
     static List<Difference> between(
             MirrorConfig config,
             ServiceView here,
+            Drains drains,
             PersistentState.Service stored,
             OtherSide.Service there,
             List<MirrorStatus.Refusal> refusals) {
@@ -90,7 +95,13 @@ final class Differences {
         Map<InstanceKey, Integer> nodes = new HashMap<>();
         there.byNode().forEach((node, instances) -> {
             for (Difference each : new Differences(
-                            config, here, stored, instances, !there.consumers().isEmpty(), refusals)
+                            config,
+                            here,
+                            drains,
+                            stored,
+                            instances,
+                            !there.consumers().isEmpty(),
+                            refusals)
                     .find()) {
                 if (nodes.merge(each.instance(), 1, Integer::sum)
                         == there.byNode().size()) {
@@ -185,9 +196,9 @@ final class Differences {
         }
         // An operator's change to the copy here is meant to differ, unless it would leave the instance unused after its
         // move.
-        Instance expected = view.withOverrides(stored.withOverrides(
+        Instance expected = drains.applyTo(view.withOverrides(stored.withOverrides(
                 original.with(original.weight(), true, original.metadata()),
-                OverrideTarget.address(key.ip(), key.port())));
+                OverrideTarget.address(key.ip(), key.port()))));
         if (!original.enabled()) {
             if (copy != null) {
                 add(key, State.DIFFERING, Reason.LEFT_HERE);

@@ -154,7 +154,7 @@ class ListsOfEverythingTest {
         ServiceKey orders = service("orders");
         String ip = "\u540d".repeat(120);
         for (int i = 0; i < 48_000; i++) {
-            node.store.apply(new NamingCommand.PutInstance(orders, CoreFixture.instance(ip + i, 80)));
+            keep(new NamingCommand.PutInstance(orders, CoreFixture.instance(ip + i, 80)));
         }
         keep(new NamingCommand.PutInstance(orders, CoreFixture.instance("10.0.0.1", 80)));
 

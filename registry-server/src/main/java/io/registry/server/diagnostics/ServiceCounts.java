@@ -1,0 +1,27 @@
+package io.registry.server.diagnostics;
+
+import io.registry.api.model.ServiceKey;
+import io.registry.server.auth.AccessPolicy;
+import io.registry.server.auth.Principal;
+import io.registry.server.auth.Resource;
+import io.registry.server.core.service.ServiceManager;
+import java.util.SortedSet;
+
+/** How many services a caller may see, and their instances. */
+public record ServiceCounts(int services, int instances) {
+
+    public static ServiceCounts of(ServiceManager all, AccessPolicy policy, Principal caller, String namespace) {
+        if (policy.mayInspect(caller, Resource.namespace(namespace))) {
+            return new ServiceCounts(all.serviceCount(namespace), all.listedCount(namespace));
+        }
+        SortedSet<ServiceKey> visible = policy.readableServices(
+                caller, namespace, all.services(namespace).navigableKeySet());
+        return new ServiceCounts(
+                visible.size(),
+                visible.stream().mapToInt(key -> all.viewOrAbsent(key).size()).sum());
+    }
+
+    public ServiceCounts plus(ServiceCounts other) {
+        return new ServiceCounts(services + other.services, instances + other.instances);
+    }
+}
