@@ -6,6 +6,8 @@ import io.registry.distro.model.Cause;
 import io.registry.distro.model.ClientId;
 import io.registry.distro.model.ClientKind;
 import io.registry.distro.model.DistroRecord;
+import io.registry.distro.task.Slice;
+import io.registry.distro.task.WakeUp;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -14,6 +16,8 @@ import java.util.function.BooleanSupplier;
 /**
  * Keeps the records of ended connections while this node catches up. After a partition it hears from the members one by
  * one, and may learn that a client has left one before it learns that the client has moved to another.
+ *
+ * <p>A small message can also end hundreds of large records. Those that do not fit into its {@link Slice} follow later.
  *
  * <p><b>Bounds:</b> one entry per record, for {@link #TIMEOUTS_MAX} member timeouts.
  *
@@ -29,18 +33,35 @@ final class DeferredEnds<K, D> {
     private final LocalNode<K, D> node;
     private final Replica<K, D> replica;
     private final GuardedListener<K, D> listener;
+    private final BooleanSupplier serving;
     private final BooleanSupplier catchingUp;
+    private final WakeUp nextSlice;
+    private Slice ofMessage;
 
     /** Oldest first. */
     private final Map<ClientId, End<D>> ends = new LinkedHashMap<>();
 
+    /** The tombstones that wait only for a slice, oldest first. */
+    private final Map<ClientId, DistroRecord<D>> due = new LinkedHashMap<>();
+
     /** {@code catchingUp} is whether this node serves, but may lack records of some member. */
     DeferredEnds(
-            LocalNode<K, D> node, Replica<K, D> replica, GuardedListener<K, D> listener, BooleanSupplier catchingUp) {
+            LocalNode<K, D> node,
+            Replica<K, D> replica,
+            GuardedListener<K, D> listener,
+            BooleanSupplier serving,
+            BooleanSupplier catchingUp) {
         this.node = node;
         this.replica = replica;
         this.listener = listener;
+        this.serving = serving;
         this.catchingUp = catchingUp;
+        this.nextSlice = new WakeUp(node.ports().clock(), node.ports().timer(), this::applySlice);
+        this.ofMessage = Slice.begin(node.ports().clock());
+    }
+
+    void messageBegins() {
+        ofMessage = Slice.begin(node.ports().clock());
     }
 
     /**
@@ -53,22 +74,38 @@ final class DeferredEnds<K, D> {
         if (known.kind() != ClientKind.CONNECTION
                 || known.isTombstone()
                 || !record.isTombstone()
-                || record.cause() == Cause.WITHDRAWN) {
+                || record.cause() == Cause.WITHDRAWN
+                || node.owns(known)) {
             return false;
         }
         // A timeout ends the grace period of a client that has moved a while ago.
         boolean mayHaveMoved = missed || record.cause() == Cause.TIMED_OUT;
-        if (!mayHaveMoved || node.owns(known) || !node.isEnabled(Rule.CATCH_UP) || !catchingUp.getAsBoolean()) {
-            return false;
+        if (!mayHaveMoved || !node.isEnabled(Rule.CATCH_UP) || !catchingUp.getAsBoolean()) {
+            return waitsForSlice(known, record);
         }
         long timeoutMillis = node.sync().memberDownAfter().toMillis();
         End<D> end = ends.computeIfAbsent(
                 known.client(), any -> new End<>(record, node.nowMillis() + TIMEOUTS_MAX * timeoutMillis));
-        if (replica.orphan(known.client()) == null) {
-            // An orphan is in no checksum, and loses what its successor deregisters. It is released before it expires.
-            replica.orphaned(new Orphan(known.client(), end.deadlineMillis() + timeoutMillis, Reason.OMITTED));
-        }
+        orphan(known.client(), end.deadlineMillis() + timeoutMillis);
         return true;
+    }
+
+    /** A node that is loading has no commands waiting, and must not become ready with the record. */
+    private boolean waitsForSlice(DistroRecord<D> known, DistroRecord<D> tombstone) {
+        if (!ofMessage.isOver() || !serving.getAsBoolean()) {
+            return false;
+        }
+        due.put(known.client(), tombstone);
+        orphan(known.client(), node.nowMillis() + node.config().ownerLease().toMillis());
+        nextSlice.arm(node.nowMillis());
+        return true;
+    }
+
+    /** An orphan is in no checksum, and loses what its successor deregisters. It is released before it expires. */
+    private void orphan(ClientId client, long deadlineMillis) {
+        if (replica.orphan(client) == null) {
+            replica.orphaned(new Orphan(client, deadlineMillis, Reason.OMITTED));
+        }
     }
 
     /** Applies the ends that are due, or all once this node has caught up. */
@@ -77,10 +114,23 @@ final class DeferredEnds<K, D> {
         for (Iterator<End<D>> oldest = ends.values().iterator(); oldest.hasNext(); ) {
             End<D> end = oldest.next();
             if (!all && end.deadlineMillis() > node.nowMillis()) {
-                return;
+                break;
             }
             oldest.remove();
-            DistroRecord<D> tombstone = end.tombstone();
+            due.putIfAbsent(end.tombstone().client(), end.tombstone());
+        }
+        applySlice();
+    }
+
+    private void applySlice() {
+        Slice slice = Slice.begin(node.ports().clock());
+        for (Iterator<DistroRecord<D>> oldest = due.values().iterator(); oldest.hasNext(); ) {
+            if (slice.isOver()) {
+                nextSlice.arm(node.nowMillis());
+                return;
+            }
+            DistroRecord<D> tombstone = oldest.next();
+            oldest.remove();
             listener.guard(tombstone.client(), () -> replica.apply(tombstone, null, tombstone.cause(), null));
         }
     }

@@ -81,7 +81,7 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
         this.ownership = ownership;
         this.outbox = outbox;
         this.takeovers = new Takeovers<>(node, replica);
-        this.ends = new DeferredEnds<>(node, replica, listener, this::isCatchingUp);
+        this.ends = new DeferredEnds<>(node, replica, listener, bootstrap::isReady, this::isCatchingUp);
         this.receiver = new Receiver<>(node, versioning, replica, ownership, takeovers, ends, outbox, listener);
         this.bootstrap = bootstrap;
         this.saved = new SavedRecords<>(
@@ -232,6 +232,7 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
             }
             case KNOWN -> {}
         }
+        ends.messageBegins();
         message.to(this);
     }
 

@@ -10,6 +10,7 @@ import io.registry.distro.model.NodeId;
 import io.registry.distro.store.OwnedSums;
 import io.registry.distro.store.ReplicaStore;
 import io.registry.distro.store.Tombstones;
+import io.registry.distro.task.Slice;
 import io.registry.distro.task.WakeUp;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,9 +30,6 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threading:</b> runs on the loop.
  */
 final class Replica<K, D> {
-
-    /** Keeps a mass expiry from blocking the loop. The remaining orphans expire in later turns. */
-    private static final int ENDS_PER_TURN = 512;
 
     private final LocalNode<K, D> node;
     private final GuardedListener<K, D> listener;
@@ -190,7 +188,8 @@ final class Replica<K, D> {
         long nowMillis = node.nowMillis();
         try {
             store.tombstones().dropUntil(nowMillis - tombstoneTtl(nowMillis).toMillis());
-            for (int ended = 0; ended < ENDS_PER_TURN; ended++) {
+            Slice slice = Slice.begin(node.ports().clock());
+            while (!slice.isOver()) {
                 Orphan due = orphans.due(nowMillis);
                 if (due == null) {
                     break;

@@ -131,7 +131,8 @@ public record Core(
                         configListeners,
                         time,
                         acceptance,
-                        limits),
+                        limits,
+                        local.clock()),
                 new InstanceOperator(
                         beats, router, services, log, local.clock(), local.origins(), acceptance, limits, overrides),
                 router,

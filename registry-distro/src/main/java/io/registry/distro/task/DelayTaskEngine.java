@@ -94,10 +94,11 @@ public final class DelayTaskEngine<K> {
     }
 
     private void runDue() {
-        long nowMillis = clock.monotonicMillis();
+        Slice slice = Slice.begin(clock);
+        long nowMillis = slice.begunMillis();
         long sequenceAtStart = nextSequence;
         try {
-            for (int run = 0; run < TASKS_PER_TURN && !byTime.isEmpty(); run++) {
+            for (int run = 0; run < TASKS_PER_TURN && !byTime.isEmpty() && !slice.isOver(); run++) {
                 Scheduled<K> first = byTime.first();
                 if (first.dueMillis() > nowMillis || first.sequence() >= sequenceAtStart) {
                     break;

@@ -5,6 +5,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,16 +19,23 @@ import org.slf4j.LoggerFactory;
  * for that flush, so the next message reuses the same buffer. Many large copies at once would outgrow the processor's
  * cache and Netty's pool, whose new chunks JDK 17 fills with zeros.
  *
+ * <p>Netty runs tasks for up to a second before it reads from its sockets again. A scheduled task comes after those reads.
+ *
  * <p><b>Threading</b>: {@link #execute} on any thread.
  */
 final class TransportThread implements Executor {
 
     private static final Logger LOG = LoggerFactory.getLogger(TransportThread.class);
 
+    private static final long SHARE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+
     private final EventLoop loop;
     private final Runnable running = this::runNext;
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final AtomicInteger waiting = new AtomicInteger();
+
+    /** When the sockets were last known to be read. On the event loop. */
+    private long readNanos;
 
     TransportThread(EventLoop loop) {
         this.loop = loop;
@@ -42,6 +50,20 @@ final class TransportThread implements Executor {
     }
 
     private void runNext() {
+        if (loop.ticker().nanoTime() - readNanos < SHARE_NANOS || loop.isShuttingDown()) {
+            runOne();
+            return;
+        }
+        var unused = loop.schedule(
+                () -> {
+                    readNanos = loop.ticker().nanoTime();
+                    runOne();
+                },
+                0,
+                TimeUnit.NANOSECONDS);
+    }
+
+    private void runOne() {
         run(tasks.remove());
         if (waiting.decrementAndGet() != 0) {
             wake();

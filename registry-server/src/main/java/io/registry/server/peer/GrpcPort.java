@@ -38,7 +38,10 @@ final class GrpcPort implements LinkPort {
     /** How many bytes a peer may send ahead of the receiver's demand. */
     private static final int FLOW_WINDOW_BYTES = 1 << 20;
 
-    private static final int PING_EVERY_SECONDS = 5;
+    /** gRPC raises a shorter interval to this one. */
+    private static final int PING_EVERY_SECONDS = 10;
+
+    private static final int PONG_WITHIN_SECONDS = 5;
     private static final int PING_AT_MOST_EVERY_SECONDS = 1;
     private static final int IDLE_SECONDS = 10;
 
@@ -93,7 +96,7 @@ final class GrpcPort implements LinkPort {
                 .maxConcurrentCallsPerConnection(1)
                 .handshakeTimeout(config.limits().handshake().toMillis(), TimeUnit.MILLISECONDS)
                 .keepAliveTime(PING_EVERY_SECONDS, TimeUnit.SECONDS)
-                .keepAliveTimeout(PING_EVERY_SECONDS, TimeUnit.SECONDS)
+                .keepAliveTimeout(PONG_WITHIN_SECONDS, TimeUnit.SECONDS)
                 .permitKeepAliveTime(PING_AT_MOST_EVERY_SECONDS, TimeUnit.SECONDS)
                 .permitKeepAliveWithoutCalls(true)
                 .maxConnectionIdle(IDLE_SECONDS, TimeUnit.SECONDS)

@@ -54,13 +54,12 @@ class ArchitectureTest {
     private static final String SERVER = "io.registry.server.";
 
     /**
-     * The system's clock; how long a turn took; how long a body and a stop may take; the date that
+     * The system's clock; how long a body and a stop may take; the date that
      * an error page or a command shows.
      */
     private static final Set<String> TELL_TIME = Set.of(
             SERVER + "boot.SystemClock",
             SERVER + "cli.shell.Terminal",
-            SERVER + "core.event.RegistryLoop",
             SERVER + "http.ErrorPage",
             SERVER + "grpc.SdkServer");
 

@@ -6,6 +6,7 @@ import io.registry.distro.model.Timeouts;
 import io.registry.distro.port.Cancellable;
 import io.registry.distro.port.DistroClock;
 import io.registry.distro.port.DistroTimer;
+import io.registry.distro.task.Slice;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
@@ -223,9 +224,10 @@ public final class HeartbeatMonitor {
 
     private void due() {
         armed = null;
-        long now = clock.monotonicMillis();
+        Slice slice = Slice.begin(clock);
+        long now = slice.begunMillis();
         try {
-            while (!buckets.isEmpty() && buckets.firstKey() * BUCKET_MILLIS <= now) {
+            while (!buckets.isEmpty() && buckets.firstKey() * BUCKET_MILLIS <= now && !slice.isOver()) {
                 Map.Entry<Long, Queue<Lease>> bucket = buckets.firstEntry();
                 Lease entry = bucket.getValue().poll();
                 if (entry == null) {
@@ -236,7 +238,7 @@ public final class HeartbeatMonitor {
                 }
             }
         } finally {
-            // If a check throws, the rest of its bucket runs in the next turn.
+            // If a check throws, or the slice is over, the rest runs in a later turn.
             arm();
         }
     }

@@ -8,6 +8,8 @@ import io.registry.api.model.ServiceKey;
 import io.registry.distro.DistroProtocol;
 import io.registry.distro.model.ClientId;
 import io.registry.distro.model.ClientKind;
+import io.registry.distro.port.DistroClock;
+import io.registry.distro.task.Slice;
 import io.registry.server.core.client.ClientData;
 import io.registry.server.core.client.ClientManager;
 import io.registry.server.core.client.ConnectionDetails;
@@ -28,10 +30,12 @@ import io.registry.server.core.service.ReferenceTime;
 import io.registry.server.core.service.Selection;
 import io.registry.server.core.service.ServiceAnswer;
 import io.registry.server.core.service.ServiceManager;
+import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -60,6 +64,12 @@ public final class ConnectionOperator {
     private final ReferenceTime time;
     private final InstanceAcceptance acceptance;
     private final NodeLimits limits;
+    private final DistroClock clock;
+
+    /** Closed connections whose instances are still to be removed. On the loop. */
+    private final Queue<ClientId> departed = new ArrayDeque<>();
+
+    private boolean removing;
 
     /** The heap of the instances that wait for their turn, which the loop's limit on commands does not bound. */
     private final AtomicLong waitingBytes = new AtomicLong();
@@ -75,7 +85,8 @@ public final class ConnectionOperator {
             ConfigListeners configuration,
             ReferenceTime time,
             InstanceAcceptance acceptance,
-            NodeLimits limits) {
+            NodeLimits limits,
+            DistroClock clock) {
         this.loop = loop;
         this.clients = clients;
         this.services = services;
@@ -87,6 +98,7 @@ public final class ConnectionOperator {
         this.time = time;
         this.acceptance = acceptance;
         this.limits = limits;
+        this.clock = clock;
     }
 
     /** Registers a connection, whose subscriptions and instances count for a holder. Never rejected for overload. */
@@ -148,7 +160,26 @@ public final class ConnectionOperator {
             // The client had deregistered everything. Other members may learn that only from this tombstone.
             distro.withdraw(client);
         } else {
-            distro.disconnected(client);
+            departed.add(client);
+            if (!removing) {
+                removeDeparted();
+            }
+        }
+    }
+
+    /** Removes one slice. The next goes behind the commands that wait by now, and departures among them join it. */
+    private void removeDeparted() {
+        removing = !departed.isEmpty();
+        if (!removing) {
+            return;
+        }
+        try {
+            Slice slice = Slice.begin(clock);
+            do {
+                distro.disconnected(departed.remove());
+            } while (!departed.isEmpty() && !slice.isOver());
+        } finally {
+            loop.post(this::removeDeparted);
         }
     }
 

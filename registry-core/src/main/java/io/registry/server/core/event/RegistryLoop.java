@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,8 +39,11 @@ import org.slf4j.LoggerFactory;
  */
 public final class RegistryLoop implements DistroTimer {
 
-    /** How many turns a thread runs on behalf of others before it hands over: about a millisecond of work. */
+    /** How many turns a thread runs on behalf of others before it hands over: about a millisecond of small ones. */
     private static final int SHARE = 256;
+
+    /** It hands over after this time too, since its own sockets wait meanwhile. */
+    private static final long SHARE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
     private static final Logger LOG = LoggerFactory.getLogger(RegistryLoop.class);
 
@@ -47,6 +51,7 @@ public final class RegistryLoop implements DistroTimer {
     private final AtomicInteger waiting = new AtomicInteger();
     private final ScheduledExecutorService thread;
     private final int commandsMax;
+    private final LongSupplier nanos;
     private final LongAdder failures = new LongAdder();
     private final LongAdder refused = new LongAdder();
     private final LongAdder done = new LongAdder();
@@ -60,10 +65,17 @@ public final class RegistryLoop implements DistroTimer {
      *
      * @param thread runs timers and handed-over turns; the caller closes it
      * @param commandsMax the queue length at which commands are rejected
+     * @param nanos the monotonic clock
      */
-    public RegistryLoop(ScheduledExecutorService thread, int commandsMax) {
+    public RegistryLoop(ScheduledExecutorService thread, int commandsMax, LongSupplier nanos) {
         this.thread = thread;
         this.commandsMax = commandsMax;
+        this.nanos = nanos;
+    }
+
+    /** Creates a loop whose turns take no time, as on a virtual clock. */
+    public RegistryLoop(ScheduledExecutorService thread, int commandsMax) {
+        this(thread, commandsMax, () -> 0);
     }
 
     /** Sets the task that ends each turn, such as event delivery. Call once, before the first turn. */
@@ -173,7 +185,7 @@ public final class RegistryLoop implements DistroTimer {
 
     private void drain() {
         int share = SHARE;
-        long begun = System.nanoTime();
+        long begun = nanos.getAsLong();
         runner = Thread.currentThread();
         while (true) {
             Runnable turn = turns.poll();
@@ -190,25 +202,25 @@ public final class RegistryLoop implements DistroTimer {
             }
             done.increment();
             share--;
-            if (share == 0) {
+            if (share == 0 || (waiting.get() > 1 && nanos.getAsLong() - begun >= SHARE_NANOS)) {
                 runner = null;
-                busyNanos.add(System.nanoTime() - begun);
+                busyNanos.add(nanos.getAsLong() - begun);
                 if (waiting.decrementAndGet() == 0 || isHandedOver()) {
                     return;
                 }
                 share = SHARE;
-                begun = System.nanoTime();
+                begun = nanos.getAsLong();
                 runner = Thread.currentThread();
                 continue;
             }
             if (waiting.get() == 1) {
                 // Probably the last turn. Clear the runner before another thread can take over.
                 runner = null;
-                busyNanos.add(System.nanoTime() - begun);
+                busyNanos.add(nanos.getAsLong() - begun);
                 if (waiting.decrementAndGet() == 0) {
                     return;
                 }
-                begun = System.nanoTime();
+                begun = nanos.getAsLong();
                 runner = Thread.currentThread();
             } else {
                 waiting.decrementAndGet();

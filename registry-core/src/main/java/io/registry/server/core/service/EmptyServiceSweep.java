@@ -2,6 +2,7 @@ package io.registry.server.core.service;
 
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.port.DistroClock;
+import io.registry.distro.task.Slice;
 import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.persistent.PersistentStore;
 import java.time.Duration;
@@ -47,11 +48,16 @@ public final class EmptyServiceSweep {
     }
 
     private void sweep() {
+        Slice slice = Slice.begin(clock);
         List<ServiceKey> empty = services.emptySince(clock.monotonicMillis() - expireAfter.toMillis());
         for (ServiceKey key : empty) {
             if (store.state().service(key).metadata() == null) {
                 services.remove(key);
                 LOG.info("service removed: service={} cause=empty for {}", key, expireAfter);
+                if (slice.isOver()) {
+                    loop.post(this::sweep);
+                    return;
+                }
             }
         }
     }

@@ -28,6 +28,7 @@ class HeartbeatMonitorTest {
 
     private Timeouts times = new Timeouts(15_000, 30_000, false);
     private int looks;
+    private Duration cost = Duration.ZERO;
 
     @Test
     void failedExpiryIsRetriedAndDelaysNoOther() {
@@ -47,6 +48,21 @@ class HeartbeatMonitorTest {
 
         assertThat(expired).hasSize(4).endsWith("127.0.0.1:2");
         assertThat(monitor.size()).isZero();
+    }
+
+    @Test
+    void heartbeatsThatExpireTogetherAreHandledInSlices() {
+        monitor.setListener(new Silence());
+        for (int port = 1; port <= 1_000; port++) {
+            monitor.registered(HeartbeatIds.of(orders, "127.0.0.1", port), orders, "127.0.0.1", port);
+        }
+        List<Integer> afterTurns = new ArrayList<>();
+        loop.afterEachTurn(() -> afterTurns.add(unhealthy.size()));
+        cost = Duration.ofMillis(1);
+
+        time.advance(Duration.ofSeconds(20));
+
+        assertThat(afterTurns).startsWith(20, 40).endsWith(1_000);
     }
 
     @Test
@@ -80,6 +96,7 @@ class HeartbeatMonitorTest {
 
         @Override
         public void unhealthy(ClientId client) {
+            time.pause(cost);
             note(client, unhealthy);
         }
 

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
+import io.registry.server.core.ManualTime;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -61,6 +63,22 @@ class RegistryLoopTest {
         });
 
         assertThat(order).containsExactly("giver", "given");
+    }
+
+    @Test
+    void aThreadHandsLongTurnsOverAfterAFewMilliseconds() {
+        ManualTime time = new ManualTime();
+        RegistryLoop slow = new RegistryLoop(time, 100, () -> time.monotonicMillis() * 1_000_000);
+
+        slow.post(() -> {
+            for (int i = 0; i < 100; i++) {
+                slow.post(() -> time.pause(Duration.ofMillis(3)));
+            }
+        });
+
+        assertThat(slow.waiting()).isEqualTo(98);
+        time.advance(Duration.ofSeconds(1));
+        assertThat(slow.waiting()).isZero();
     }
 
     @Test
