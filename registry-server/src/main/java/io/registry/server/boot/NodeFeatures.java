@@ -171,6 +171,7 @@ record NodeFeatures(Features all, SdkServer grpc, Rebalancer rebalancer) {
                 IpNetworks.of(base.properties().access().trustedProxies()),
                 base.tls().grpc(),
                 counters,
+                base.heldBack(),
                 new Pushes(base.info().host(), identity.id().toString(), identity.incarnation()),
                 new ConnectionIds(RandomGenerator.getDefault().nextLong()),
                 base.properties().limits().node().batch(),

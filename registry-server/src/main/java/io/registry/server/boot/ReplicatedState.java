@@ -110,7 +110,7 @@ final class ReplicatedState {
         NodeThreads threads = base.threads();
         SystemClock clock = base.clock();
         LimitSettings limits = properties.limits();
-        RegistryLoop loop = new RegistryLoop(threads.loop(), limits.loopQueue());
+        RegistryLoop loop = new RegistryLoop(threads.loop(), limits.loopQueue(), clock::nanos);
         LocalState local = LocalState.over(loop, clock, properties.massLoss());
 
         MemberHosts hosts = new MemberHosts(threads.memberNames(), InetAddress::getByName);
@@ -174,6 +174,7 @@ final class ReplicatedState {
                                 .raftConfig(base.identity().id(), base.tls().raft()),
                         base.properties().port()),
                 base.properties().heap().largeProposals(),
+                base.heldBack(),
                 base.identity(),
                 local.loop(),
                 base.clock()::nanos,
@@ -218,7 +219,7 @@ final class ReplicatedState {
                 base.properties().limits().configuration(),
                 base.properties().refuseMalformed()
                         ? new WellFormedTexts(
-                                base.clock()::nanos, base.threads().serial("registry-syntax"))
+                                base.clock()::nanos, () -> base.threads().serial("registry-syntax"))
                         : ConfigOperator.TextCheck.NONE,
                 base.properties().cipherAes() ? new CipherAes() : null);
     }

@@ -63,6 +63,7 @@ final class Connection {
     private final AtomicLong firstExpiry = new AtomicLong(Principal.NO_END);
     private final OutboundResponses answers;
     private final UnreadResponses.Backlog backlog = new UnreadResponses.Backlog();
+    private final LargeRequests.Line line = new LargeRequests.Line();
     private final CompletableFuture<Boolean> setupWait = new CompletableFuture<>();
     private volatile @Nullable StreamWriter stream;
     private volatile boolean sentServerCheck;
@@ -306,6 +307,10 @@ final class Connection {
 
     UnreadResponses.Backlog backlog() {
         return backlog;
+    }
+
+    LargeRequests.Line line() {
+        return line;
     }
 
     /** Adjusts the bytes buffered for incomplete inbound messages and returns the new total. */

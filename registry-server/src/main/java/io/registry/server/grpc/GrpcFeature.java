@@ -3,6 +3,7 @@ package io.registry.server.grpc;
 import io.registry.proto.codec.Pushes;
 import io.registry.server.core.client.ConnectionIds;
 import io.registry.server.core.command.Operators;
+import io.registry.server.diagnostics.HeldBack;
 import io.registry.server.feature.Feature;
 import io.registry.server.feature.NodeContext;
 import io.registry.server.metrics.Meters;
@@ -23,6 +24,7 @@ public final class GrpcFeature implements Feature {
             IpNetworks trustedProxies,
             @Nullable PortTls tls,
             GrpcCounters counters,
+            HeldBack heldBack,
             Pushes pushes,
             ConnectionIds ids,
             int batchMax,
@@ -46,6 +48,7 @@ public final class GrpcFeature implements Feature {
                         batchMax),
                 new ConfigRequests(node.configuration(), node.core().configListeners(), authorizer, textCacheBytes),
                 counters,
+                heldBack,
                 pushes,
                 ids,
                 node.loop(),

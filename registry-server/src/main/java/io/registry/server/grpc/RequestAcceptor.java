@@ -22,6 +22,7 @@ import io.registry.server.core.command.Readiness;
 import io.registry.server.core.event.Failures;
 import io.registry.server.core.push.MessageLimit;
 import io.registry.server.net.RateLimitedLog;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -50,6 +51,7 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
     private final Readiness readiness;
     private final ConnectionManager manager;
     private final UnreadResponses unread;
+    private final LargeRequests large;
     private final Authorizer authorizer;
     private final RequestTable.Targets targets;
     private final ListCompression offered;
@@ -65,6 +67,7 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
             Readiness readiness,
             ConnectionManager manager,
             UnreadResponses unread,
+            LargeRequests large,
             Authorizer authorizer,
             NamingCalls calls,
             ConfigRequests configuration,
@@ -76,6 +79,7 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
         this.refusalPause = new RefusalPause(nanos);
         this.manager = manager;
         this.unread = unread;
+        this.large = large;
         this.authorizer = authorizer;
         this.targets = new RequestTable.Targets(calls, configuration);
         this.offered = offered;
@@ -251,7 +255,7 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
         return CompletableFuture.completedFuture(answer);
     }
 
-    private final class Unary extends ServerCall.Listener<Envelope> {
+    private final class Unary extends ServerCall.Listener<Envelope> implements LargeRequests.Request {
 
         private final ServerCall<Envelope, OutboundEnvelope> call;
         private final Connection connection;
@@ -261,6 +265,9 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
         private final UnreadResponses.Call memory;
         private @Nullable Envelope message;
         private boolean refused;
+
+        /** What the request counts for in {@link LargeRequests}. */
+        private int bytes;
 
         Unary(
                 ServerCall<Envelope, OutboundEnvelope> call,
@@ -308,17 +315,45 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
                 call.close(Status.INTERNAL.withDescription("no message (expected: one)"), new Metadata());
                 return;
             }
-            message = null;
+            // A client whose check waits would leave its connection.
+            if (received.type().equals(HealthCheckRequest.TYPE) || RequestTable.find(received.type()) == null) {
+                serve();
+            } else {
+                bytes = received.array().length;
+                large.admit(connection, this, bytes);
+            }
+        }
+
+        @Override
+        public void serve() {
+            Envelope received = take();
+            if (call.isCancelled() && bytes > LargeRequests.SMALL_BYTES_MAX) {
+                large.answered(connection, bytes);
+                return;
+            }
             String type = received.type();
             CompletionStage<OutboundEnvelope> answer;
             try {
-                answer = serve(connection, received, compression);
+                answer = RequestAcceptor.this.serve(connection, received, compression);
             } catch (RuntimeException e) {
-                send(type, failed(connection, type, e));
-                return;
+                answer = CompletableFuture.failedFuture(e);
             }
-            answer.whenComplete(
-                    (value, problem) -> send(type, problem == null ? value : failed(connection, type, problem)));
+            answer.whenComplete((value, problem) -> {
+                large.answered(connection, bytes);
+                send(type, problem == null ? value : failed(connection, type, problem));
+            });
+        }
+
+        @Override
+        public void refuse(RegistryException refusal) {
+            String type = take().type();
+            send(type, failed(connection, type, refusal));
+        }
+
+        private Envelope take() {
+            Envelope received = Objects.requireNonNull(message);
+            message = null;
+            return received;
         }
 
         @Override

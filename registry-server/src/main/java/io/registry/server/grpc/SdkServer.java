@@ -17,6 +17,7 @@ import io.registry.server.core.client.ConnectionIds;
 import io.registry.server.core.client.Reserve;
 import io.registry.server.core.command.ConnectionOperator;
 import io.registry.server.core.command.Readiness;
+import io.registry.server.diagnostics.HeldBack;
 import io.registry.server.net.AcceptedSockets;
 import io.registry.server.net.PortTls;
 import io.registry.server.net.Sockets;
@@ -120,6 +121,7 @@ public final class SdkServer {
             NamingCalls calls,
             ConfigRequests configuration,
             GrpcCounters counters,
+            HeldBack heldBack,
             Pushes pushes,
             ConnectionIds ids,
             DistroTimer timer,
@@ -161,6 +163,7 @@ public final class SdkServer {
                         readiness,
                         manager,
                         unread,
+                        new LargeRequests(timer, nanos, heldBack),
                         authorizer,
                         calls,
                         configuration,

@@ -2,44 +2,244 @@ package io.registry.server.raft;
 
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
+import io.registry.distro.port.Cancellable;
+import io.registry.distro.port.DistroTimer;
+import io.registry.server.core.event.Origin;
+import io.registry.server.diagnostics.HeldBack;
+import io.registry.server.net.ip.CallerId;
+import io.registry.server.raft.port.Refusal;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.Executor;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the bytes of large entries that wait for their commit, since each is held in several forms until then. A single
- * one always passes, and so do small ones, whose number is limited elsewhere.
+ * Limits the large entries that this member has proposed and not yet applied. A single one always passes, and so do small
+ * ones, whose number is limited elsewhere.
  *
- * <p><b>Threading</b>: thread-safe; never blocks.
+ * <ul>
+ *   <li>Each is held in several forms, so all of them together get a share of the heap.
+ *   <li>Small entries commit behind them, and a member falls behind if it proposes faster than it applies. So only a few
+ *       are in the log at once. The others wait, and their callers take turns.
+ *   <li>An entry that has timed out may still commit. It counts until a later one, the barrier, has been applied.
+ * </ul>
+ *
+ * <p><b>Threading</b>: thread-safe; never blocks. The lock guards all fields that change.
  */
 final class LargeProposals {
 
     static final int SMALL_BYTES_MAX = 16 << 10;
+    static final int LOG_BYTES_MAX = 2 << 20;
+    static final Duration WAIT_MAX = Duration.ofSeconds(2);
 
-    private final long bytesMax;
-    private final AtomicLong pending = new AtomicLong();
+    /** Stands for the server's own work, such as a restore. It paces itself, and takes no turns. */
+    private static final CallerId NOBODY = new CallerId("", "");
 
-    LargeProposals(long bytesMax) {
-        this.bytesMax = bytesMax;
+    /** An entry that waits for room in the log. */
+    private record Turn(int bytes, CompletableFuture<Boolean> granted) {}
+
+    private final long heapBytesMax;
+    private final Supplier<CompletionStage<?>> barrier;
+    private final DistroTimer timer;
+    private final LongSupplier nanos;
+    private final Executor steps;
+    private final HeldBack heldBack;
+    private final Lock lock = new ReentrantLock();
+    private final Map<CallerId, Long> heapBytesByCaller = new HashMap<>();
+
+    /** The first caller has the next turn. */
+    private final Map<CallerId, Queue<Turn>> waiting = new LinkedHashMap<>();
+
+    private long heapBytes;
+    private long logBytes;
+
+    /** The part of {@link #logBytes} that may still commit after its failure. */
+    private long doubtfulBytes;
+
+    private boolean awaitsBarrier;
+
+    /**
+     * Creates the limit.
+     *
+     * @param barrier proposes a small entry that changes nothing
+     * @param steps proposes the entries that have waited; never on the calling thread
+     */
+    LargeProposals(
+            long heapBytesMax,
+            Supplier<CompletionStage<?>> barrier,
+            DistroTimer timer,
+            LongSupplier nanos,
+            Executor steps,
+            HeldBack heldBack) {
+        this.heapBytesMax = heapBytesMax;
+        this.barrier = barrier;
+        this.timer = timer;
+        this.nanos = nanos;
+        this.steps = steps;
+        this.heldBack = heldBack;
     }
 
-    /** Makes a proposal of so many bytes, or throws {@code OVERLOADED}. */
-    <T> CompletionStage<T> admit(int bytes, Supplier<CompletionStage<T>> proposal) {
+    /**
+     * Makes a proposal of so many bytes, now or in its turn. Otherwise fails with {@code OVERLOADED}, and has not made it.
+     *
+     * @param origin null for the server's own work
+     */
+    <T> CompletionStage<T> admit(@Nullable Origin origin, int bytes, Supplier<CompletionStage<T>> proposal) {
         if (bytes <= SMALL_BYTES_MAX) {
             return proposal.get();
         }
-        long before = pending.getAndAdd(bytes);
-        try {
-            if (before > 0 && before + bytes > bytesMax) {
-                throw new RegistryException(
-                        ErrorCode.OVERLOADED,
-                        "bytes of large changes in progress: " + before + " and " + bytes + " more (expected: at most "
-                                + bytesMax + ", a share of the heap; try again later)");
+        CallerId caller = origin == null ? NOBODY : origin.callerId();
+        long others = locked(() -> takeHeap(caller, bytes));
+        if (others != 0) {
+            throw refusal(origin, others, bytes, heapBytesMax + ", a share of the heap");
+        }
+        return (origin == null ? staged(proposal) : inTurn(origin, bytes, proposal))
+                .whenComplete((done, failure) -> locked(() -> addHeap(caller, -bytes)));
+    }
+
+    /** Returns 0, or else what the others hold. A caller that holds little still gets in beside one that holds all. */
+    private long takeHeap(CallerId caller, int bytes) {
+        boolean holdsLittle = heapBytesByCaller.getOrDefault(caller, 0L) < LOG_BYTES_MAX;
+        if (heapBytes + (holdsLittle ? 0 : bytes) > heapBytesMax) {
+            return heapBytes;
+        }
+        addHeap(caller, bytes);
+        return 0;
+    }
+
+    private long addHeap(CallerId caller, long bytes) {
+        heapBytesByCaller.merge(caller, bytes, (held, more) -> held + more == 0 ? null : held + more);
+        return heapBytes += bytes;
+    }
+
+    private <T> CompletionStage<T> inTurn(Origin origin, int bytes, Supplier<CompletionStage<T>> proposal) {
+        CallerId caller = origin.callerId();
+        Turn turn = new Turn(bytes, new CompletableFuture<>());
+        if (locked(() -> enter(caller, turn))) {
+            return inLog(bytes, proposal);
+        }
+        long sinceNanos = nanos.getAsLong();
+        Cancellable timeout = timer.after(WAIT_MAX, () -> change(() -> expire(caller, turn)));
+        change(() -> {});
+        return turn.granted()
+                .thenComposeAsync(
+                        granted -> {
+                            timeout.cancel();
+                            if (!granted) {
+                                throw refusal(origin, locked(() -> logBytes), bytes, LOG_BYTES_MAX + " in the log");
+                            }
+                            heldBack.waited(origin, HeldBack.Work.CHANGES, nanos.getAsLong() - sinceNanos);
+                            return inLog(bytes, proposal);
+                        },
+                        steps);
+    }
+
+    /** Takes room in the log and returns true, or else queues the turn. */
+    private boolean enter(CallerId caller, Turn turn) {
+        if (waiting.isEmpty() && takeLog(turn.bytes())) {
+            return true;
+        }
+        waiting.computeIfAbsent(caller, any -> new ArrayDeque<>()).add(turn);
+        return false;
+    }
+
+    private boolean takeLog(int bytes) {
+        boolean fits = logBytes == 0 || logBytes + bytes <= LOG_BYTES_MAX;
+        logBytes += fits ? bytes : 0;
+        return fits;
+    }
+
+    private void expire(CallerId caller, Turn turn) {
+        if (turn.granted().complete(false)) {
+            waiting.computeIfPresent(caller, (any, turns) -> turns.remove(turn) && turns.isEmpty() ? null : turns);
+        }
+    }
+
+    private <T> CompletionStage<T> inLog(int bytes, Supplier<CompletionStage<T>> proposal) {
+        return staged(proposal)
+                .whenComplete((done, failure) -> change(() -> {
+                    if (failure == null || !Refusal.mayCommit(failure)) {
+                        logBytes -= bytes;
+                    } else {
+                        doubtfulBytes += bytes;
+                    }
+                }));
+    }
+
+    /** Changes the fields, and then grants the turns that fit. None overtakes one that does not, or that would starve. */
+    private void change(Runnable change) {
+        long doubtful = locked(() -> {
+            change.run();
+            while (!waiting.isEmpty()) {
+                CallerId next = waiting.keySet().iterator().next();
+                Queue<Turn> turns = waiting.values().iterator().next();
+                if (!takeLog(turns.element().bytes())) {
+                    boolean due = doubtfulBytes > 0 && !awaitsBarrier;
+                    awaitsBarrier |= due;
+                    return due ? doubtfulBytes : 0;
+                }
+                turns.remove().granted().complete(true);
+                waiting.remove(next);
+                if (!turns.isEmpty()) {
+                    waiting.put(next, turns);
+                }
             }
-            return proposal.get().whenComplete((done, failure) -> pending.addAndGet(-bytes));
+            return 0L;
+        });
+        if (doubtful > 0) {
+            settle(doubtful);
+        }
+    }
+
+    /** After a failure, the next entry that comes or goes tries again. */
+    private void settle(long doubtful) {
+        var unused = staged(() -> barrier.get().thenApply(done -> true)).whenComplete((done, failure) -> {
+            if (failure != null) {
+                var unusedFlag = locked(() -> awaitsBarrier = false);
+                return;
+            }
+            change(() -> {
+                awaitsBarrier = false;
+                doubtfulBytes -= doubtful;
+                logBytes -= doubtful;
+            });
+        });
+    }
+
+    private RegistryException refusal(@Nullable Origin origin, long others, int bytes, String max) {
+        if (origin != null) {
+            heldBack.refused(origin, HeldBack.Work.CHANGES);
+        }
+        return new RegistryException(
+                ErrorCode.OVERLOADED,
+                "bytes of large changes in progress: " + others + " and " + bytes + " more (expected: at most " + max
+                        + "; try again later); nothing was written by this attempt");
+    }
+
+    private static <T> CompletionStage<T> staged(Supplier<CompletionStage<T>> proposal) {
+        try {
+            return proposal.get();
         } catch (RuntimeException e) {
-            pending.addAndGet(-bytes);
-            throw e;
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private <T> T locked(Supplier<T> step) {
+        lock.lock();
+        try {
+            return step.get();
+        } finally {
+            lock.unlock();
         }
     }
 }

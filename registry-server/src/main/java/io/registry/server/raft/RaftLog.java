@@ -4,18 +4,23 @@ import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.distro.model.NodeId;
 import io.registry.server.core.event.Failures;
+import io.registry.server.core.event.Origin;
 import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.member.ClusterChanges;
 import io.registry.server.core.member.ClusterMember;
 import io.registry.server.core.member.Membership;
+import io.registry.server.core.persistent.BoundedLog;
 import io.registry.server.core.persistent.CommandCodec;
 import io.registry.server.core.persistent.CommandResult;
+import io.registry.server.core.persistent.ConfigCommand;
 import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.core.persistent.PersistentChange;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentStore;
 import io.registry.server.core.persistent.Staleness;
+import io.registry.server.core.persistent.TrafficCommand;
+import io.registry.server.diagnostics.HeldBack;
 import io.registry.server.net.MemberHosts;
 import io.registry.server.net.RateLimitedLog;
 import io.registry.server.raft.disk.DiskBudget;
@@ -136,6 +141,7 @@ public final class RaftLog implements PersistentLog {
     public RaftLog(
             RaftConfig config,
             long largeBytesMax,
+            HeldBack heldBack,
             LogMark mark,
             RegistryLoop loop,
             LongSupplier nanos,
@@ -149,7 +155,7 @@ public final class RaftLog implements PersistentLog {
             LongConsumer syncNanos)
             throws IOException {
         this.config = config;
-        this.large = new LargeProposals(largeBytesMax);
+        this.large = new LargeProposals(largeBytesMax, () -> propose(BoundedLog.BARRIER), loop, nanos, steps, heldBack);
         this.loop = loop;
         this.nanos = nanos;
         this.store = store;
@@ -608,7 +614,19 @@ public final class RaftLog implements PersistentLog {
             throw Refusal.superseded();
         }
         admission.check(entry);
-        return large.admit(entry.length, () -> submit(entry, command.featureLevel()));
+        int level = command.featureLevel();
+        // A drain of many addresses is large too, and must not depend on what others publish.
+        return command instanceof TrafficCommand
+                ? submit(entry, level)
+                : large.admit(origin(command), entry.length, () -> submit(entry, level));
+    }
+
+    /** Returns the caller as far as the history records it, which has no protocol. */
+    private static @Nullable Origin origin(PersistentCommand command) {
+        return command instanceof ConfigCommand.Versioned write
+                ? Origin.of(Origin.Protocol.HTTP, write.context().address())
+                        .as(write.context().user())
+                : null;
     }
 
     private CompletionStage<CommandResult> submit(byte[] entry, int level) {

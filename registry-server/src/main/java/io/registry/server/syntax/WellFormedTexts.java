@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses to publish malformed texts.
+ * Refuses to publish malformed texts. Short texts have a lane of their own, so that they wait for no long one.
  *
  * <p><b>Threading</b>: thread-safe; {@link #check} blocks.
  */
@@ -29,13 +29,26 @@ public final class WellFormedTexts implements ConfigOperator.TextCheck {
     /** What a queued publication counts besides its text. */
     private static final int OVERHEAD_CHARS = 4_096;
 
-    private final CheckQueue checks;
-    private final Executor executor;
-    private final Semaphore queuedChars = new Semaphore(QUEUED_CHARS_MAX);
+    private static final int SHORT_CHARS_MAX = 16 << 10;
 
-    public WellFormedTexts(LongSupplier nanos, Executor executor) {
-        this.checks = new CheckQueue(nanos, Integer.MAX_VALUE, WAIT_MAX);
-        this.executor = executor;
+    private record Lane(CheckQueue checks, Executor executor, Semaphore queuedChars) {
+
+        Lane(LongSupplier nanos, Executor executor) {
+            this(new CheckQueue(nanos, Integer.MAX_VALUE, WAIT_MAX), executor, new Semaphore(QUEUED_CHARS_MAX));
+        }
+    }
+
+    private final Lane shortTexts;
+    private final Lane longTexts;
+
+    /** {@code threads} supplies a new serial executor each time. */
+    public WellFormedTexts(LongSupplier nanos, Supplier<Executor> threads) {
+        this.shortTexts = new Lane(nanos, threads.get());
+        this.longTexts = new Lane(nanos, threads.get());
+    }
+
+    private Lane lane(int chars) {
+        return chars <= SHORT_CHARS_MAX ? shortTexts : longTexts;
     }
 
     /** Returns the syntax that an entry's text must have, or null if it has none or may be encrypted. */
@@ -49,7 +62,7 @@ public final class WellFormedTexts implements ConfigOperator.TextCheck {
         if (syntax == null) {
             return;
         }
-        SyntaxError error = checks.check(syntax, text).error();
+        SyntaxError error = lane(text.length()).checks().check(syntax, text).error();
         if (error != null) {
             throw Fault.restore(
                     ErrorCode.INVALID_PARAMETER,
@@ -61,11 +74,12 @@ public final class WellFormedTexts implements ConfigOperator.TextCheck {
     @Override
     public <T> CompletionStage<T> offload(int chars, Supplier<CompletionStage<T>> publication) {
         int weight = Math.min(chars + OVERHEAD_CHARS, QUEUED_CHARS_MAX);
-        if (!queuedChars.tryAcquire(weight)) {
+        Lane lane = lane(chars);
+        if (!lane.queuedChars().tryAcquire(weight)) {
             throw CheckQueue.busy();
         }
-        return CompletableFuture.supplyAsync(publication, executor)
-                .whenComplete((begun, failure) -> queuedChars.release(weight))
+        return CompletableFuture.supplyAsync(publication, lane.executor())
+                .whenComplete((begun, failure) -> lane.queuedChars().release(weight))
                 .thenCompose(Function.identity());
     }
 }

@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -56,15 +57,16 @@ class CatchUpWaitTest {
 
     @Test
     void atMost32MegabytesWaitInEachPause() {
-        Connection connection = node.connect().connection();
+        Supplier<Connection> another = () -> node.connect().connection();
         String query = "{\"groupName\":\"G\",\"serviceName\":\"orders\"" + " ".repeat(7 << 20) + "}";
 
         for (int pause = 0; pause < 2; pause++) {
             behind.set(true);
-            List<FakeCall> waiting = Stream.generate(() -> node.begin(connection, "ServiceQueryRequest", query))
+            List<FakeCall> waiting = Stream.generate(() -> node.begin(another.get(), "ServiceQueryRequest", query))
                     .limit(4)
                     .toList();
-            assertThat(node.request(connection, "ServiceQueryRequest", query)).contains("catch up: 33554432 bytes");
+            assertThat(node.request(another.get(), "ServiceQueryRequest", query))
+                    .contains("catch up: 33554432 bytes");
             assertThat(waiting).allMatch(call -> call.sent.isEmpty());
 
             behind.set(false);

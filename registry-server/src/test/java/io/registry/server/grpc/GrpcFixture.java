@@ -17,6 +17,7 @@ import io.registry.server.core.client.ConnectionIds;
 import io.registry.server.core.command.Readiness;
 import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.core.config.HistoryOperator;
+import io.registry.server.diagnostics.HeldBack;
 import io.registry.server.net.Sockets;
 import io.registry.server.net.ip.IpNetworks;
 import java.net.InetAddress;
@@ -41,10 +42,12 @@ final class GrpcFixture {
     final CoreFixture core = new CoreFixture();
     final Readiness readiness = new Readiness(() -> null);
     final GrpcCounters counters = new GrpcCounters();
+    final HeldBack heldBack = new HeldBack("here", core.time);
     final List<SocketAddress> closed = new ArrayList<>();
     final Map<Sockets.Ends, Long> sentBytes = new HashMap<>();
     final ConnectionManager manager;
     final StreamAcceptor streams;
+    final LargeRequests large;
     private final RequestAcceptor requests;
     private final InboundBudget inbound;
     private int ports = 1_000;
@@ -84,10 +87,12 @@ final class GrpcFixture {
                 new GrpcConfig.Transport(1, 1, 1, 1, 1, 1, false));
         readiness.enter(Readiness.Phase.UP);
         Authorizer authorizer = authorizer(core);
+        large = new LargeRequests(core.loop, nanos, heldBack);
         requests = new RequestAcceptor(
                 readiness,
                 manager,
                 unread,
+                large,
                 authorizer,
                 namingCalls(core),
                 configCalls(core, authorizer),

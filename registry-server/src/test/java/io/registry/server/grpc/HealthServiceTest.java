@@ -14,6 +14,7 @@ import io.registry.proto.codec.Pushes;
 import io.registry.server.core.CoreFixture;
 import io.registry.server.core.client.ConnectionIds;
 import io.registry.server.core.command.Readiness;
+import io.registry.server.diagnostics.HeldBack;
 import io.registry.server.net.ip.IpNetworks;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.HealthProbe;
@@ -54,6 +55,7 @@ class HealthServiceTest {
                 GrpcFixture.namingCalls(core),
                 GrpcFixture.configCalls(core, authorizer),
                 counters,
+                new HeldBack("here", core.time),
                 new Pushes("127.0.0.1", "node", 1),
                 new ConnectionIds(0),
                 core.loop,

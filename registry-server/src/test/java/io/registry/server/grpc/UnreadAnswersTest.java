@@ -21,6 +21,7 @@ import io.registry.server.core.CoreFixture;
 import io.registry.server.core.client.ConnectionIds;
 import io.registry.server.core.command.Readiness;
 import io.registry.server.core.persistent.NamingCommand;
+import io.registry.server.diagnostics.HeldBack;
 import io.registry.server.net.ip.IpNetworks;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -69,6 +70,7 @@ class UnreadAnswersTest {
                 GrpcFixture.namingCalls(core),
                 GrpcFixture.configCalls(core, authorizer),
                 new GrpcCounters(),
+                new HeldBack("here", core.time),
                 new Pushes("127.0.0.1", "node", 1),
                 new ConnectionIds(0),
                 core.loop,

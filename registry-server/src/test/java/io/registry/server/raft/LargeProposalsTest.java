@@ -3,29 +3,164 @@ package io.registry.server.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.registry.server.core.ManualTime;
+import io.registry.server.core.event.Origin;
+import io.registry.server.core.event.RegistryLoop;
+import io.registry.server.diagnostics.HeldBack;
+import io.registry.server.raft.port.Refusal;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
+@SuppressWarnings("FutureReturnValueIgnored") // the log shows what has become of a proposal
 class LargeProposalsTest {
 
     private static final int MB = 1 << 20;
+    private static final Origin FLOOD = Origin.of(Origin.Protocol.GRPC, "127.0.0.66");
+    private static final Origin OTHER = FLOOD.as("shop");
 
-    private final LargeProposals proposals = new LargeProposals(8 * MB);
+    private final ManualTime time = new ManualTime();
+    private final HeldBack heldBack = new HeldBack("here", time);
+
+    /** The entries in the log, by name. */
+    private final Map<String, CompletableFuture<String>> log = new LinkedHashMap<>();
+
+    private final LargeProposals proposals = new LargeProposals(
+            8 * MB,
+            () -> append("barrier"),
+            new RegistryLoop(time, 100),
+            () -> time.monotonicMillis() * 1_000_000,
+            time,
+            heldBack);
 
     @Test
     void oneLargeProposalAlwaysPassesAndKeepsOutOnlyOtherLargeOnes() {
-        CompletableFuture<String> first = new CompletableFuture<>();
-        var unused = proposals.admit(10 * MB, () -> first);
+        propose(FLOOD, "first", 10 * MB);
 
-        assertThatThrownBy(() -> accept(MB)).hasMessageContaining("at most " + 8 * MB);
-        accept(LargeProposals.SMALL_BYTES_MAX);
+        assertThatThrownBy(() -> propose(OTHER, "second", MB)).hasMessageContaining("at most " + 8 * MB);
+        propose(FLOOD, "small", LargeProposals.SMALL_BYTES_MAX);
+        assertThat(log).containsOnlyKeys("first", "small");
 
-        first.completeExceptionally(new IllegalStateException("on purpose"));
-        accept(10 * MB);
+        apply("first");
+        propose(FLOOD, "third", 10 * MB);
+        assertThat(log).containsKey("third");
     }
 
-    private void accept(int bytes) {
-        assertThat(proposals.admit(bytes, () -> CompletableFuture.completedFuture("done")))
-                .isCompleted();
+    @Test
+    void aBurstWaitsForItselfAndIsWrittenInOrder() {
+        List<CompletableFuture<String>> burst = flood(8);
+
+        for (int i = 0; i < 7; i++) {
+            assertThat(log).containsOnlyKeys("flood" + i, "flood" + (i + 1));
+            apply("flood" + i);
+        }
+        apply("flood7");
+        assertThat(burst).allMatch(each -> each.join().equals("done"));
+    }
+
+    @Test
+    void aChangeSetAtItsLimitGetsTheNextTurnBesideAFloodThatFillsTheShareOfTheHeap() {
+        flood(8);
+        assertThatThrownBy(() -> propose(FLOOD, "more", MB)).hasMessageContaining("a share of the heap");
+
+        propose(OTHER, "set", 5 * MB);
+        apply("flood0");
+        apply("flood1");
+        assertThat(log).containsOnlyKeys("flood2");
+        apply("flood2");
+
+        assertThat(log).containsOnlyKeys("set");
+    }
+
+    @Test
+    void aRestoreTakesNoTurns() {
+        flood(4);
+
+        propose(null, "restored", 2 * MB);
+
+        assertThat(log).containsKey("restored");
+    }
+
+    @Test
+    void whatWaitsTooLongIsRefusedAndNeverWritten() {
+        CompletableFuture<String> late = flood(3).get(2);
+
+        time.advance(LargeProposals.WAIT_MAX);
+        apply("flood0");
+        apply("flood1");
+
+        assertThatThrownBy(() -> late.getNow(""))
+                .hasMessageContaining("bytes of large changes in progress: 2097152 and 1048576 more")
+                .hasMessageEndingWith("nothing was written by this attempt");
+        assertThat(log).isEmpty();
+    }
+
+    @Test
+    void aTimeoutFreesNothingUntilALaterEntryIsApplied() {
+        propose(FLOOD, "slow", 2 * MB);
+        end("slow").completeExceptionally(Refusal.unknown());
+
+        propose(FLOOD, "refused", MB);
+        end("barrier").completeExceptionally(Refusal.unknown());
+        time.advance(LargeProposals.WAIT_MAX);
+        propose(FLOOD, "next", MB);
+        assertThat(log).containsOnlyKeys("barrier");
+
+        apply("barrier");
+        assertThat(log).containsOnlyKeys("next");
+    }
+
+    @Test
+    void anEntryThatWasNotTakenFreesItsRoomAtOnce() {
+        propose(FLOOD, "first", 2 * MB);
+        end("first").completeExceptionally(Refusal.noLeader());
+
+        propose(FLOOD, "next", 2 * MB);
+
+        assertThat(log).containsOnlyKeys("next");
+    }
+
+    @Test
+    void aProblemNamesTheCallerThatKeepsWaiting() {
+        propose(OTHER, "slow", 2 * MB);
+        for (int i = 0; i < 12; i++) {
+            propose(FLOOD, "waiting", MB);
+            time.advance(Duration.ofSeconds(1));
+        }
+        time.advance(LargeProposals.WAIT_MAX);
+
+        List<String> named = new ArrayList<>();
+        heldBack.collect(problem -> named.add(problem.subject()));
+        assertThat(named).containsExactly("127.0.0.66");
+    }
+
+    private List<CompletableFuture<String>> flood(int count) {
+        return IntStream.range(0, count)
+                .mapToObj(i -> propose(FLOOD, "flood" + i, MB))
+                .toList();
+    }
+
+    private CompletableFuture<String> propose(@Nullable Origin origin, String name, int bytes) {
+        return proposals.admit(origin, bytes, () -> append(name)).toCompletableFuture();
+    }
+
+    private CompletableFuture<String> append(String name) {
+        return log.computeIfAbsent(name, any -> new CompletableFuture<>());
+    }
+
+    private CompletableFuture<String> end(String name) {
+        return Objects.requireNonNull(log.remove(name), name);
+    }
+
+    private void apply(String name) {
+        end(name).complete("done");
+        time.advance(Duration.ofMillis(1));
     }
 }

@@ -4,6 +4,7 @@ import io.registry.api.error.RegistryException;
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.model.NodeId;
+import io.registry.server.core.ManualTime;
 import io.registry.server.core.event.Failures;
 import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.member.ClusterMember;
@@ -16,6 +17,7 @@ import io.registry.server.core.persistent.PersistentChange;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.core.persistent.PersistentStore;
+import io.registry.server.diagnostics.HeldBack;
 import io.registry.server.settings.HeapShares;
 import io.registry.server.storage.LogMark;
 import io.registry.server.testkit.Await;
@@ -66,6 +68,7 @@ final class LogFixture implements AutoCloseable {
         log = new RaftLog(
                 config,
                 new HeapShares(Runtime.getRuntime().maxMemory()).largeProposals(),
+                new HeldBack("here", new ManualTime()),
                 mark,
                 loop,
                 () -> System.nanoTime() + skippedNanos.get(),

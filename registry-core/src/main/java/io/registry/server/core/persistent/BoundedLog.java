@@ -36,7 +36,7 @@ public final class BoundedLog extends ForwardingLog {
      * Changes nothing. Unlike a read, it also orders the answer after earlier writes whose outcome is still
      * unknown.
      */
-    private static final PersistentCommand BARRIER =
+    public static final PersistentCommand BARRIER =
             new NamingCommand.DropOverrides(new ServiceKey("public", "DEFAULT_GROUP", "barrier"), List.of());
 
     /** How far above the limit a command may take the state. */

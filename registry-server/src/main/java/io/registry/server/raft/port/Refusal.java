@@ -74,6 +74,11 @@ public final class Refusal {
                 "no leader: a majority of the members has not answered in time; the change may still be committed");
     }
 
+    /** Returns whether a failure leaves it open if the change is committed. */
+    public static boolean mayCommit(Throwable failure) {
+        return String.valueOf(of(failure).getMessage()).contains("may still be committed");
+    }
+
     /** The request timed out because of a disk. It has the code of any other timeout, after which clients try again. */
     public static RegistryException slowDisk(String description, boolean mayCommit) {
         return new RegistryException(
