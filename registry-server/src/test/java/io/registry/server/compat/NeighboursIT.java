@@ -7,38 +7,43 @@ import io.registry.server.cli.Shell;
 import io.registry.server.cli.shell.ServerOptions;
 import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Await;
+import io.registry.server.testkit.Http;
+import io.registry.server.testkit.Message;
+import io.registry.server.testkit.Metrics;
+import io.registry.server.testkit.NamingClient;
+import io.registry.server.testkit.SdkConnection;
 import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestServer;
 import io.registry.testing.Loopback;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /**
- * An application makes a new nacos-client for each request, until it has filled the limit of connections on all three
- * members, and keeps trying. Beside it, Spring Cloud Alibaba and Dubbo applications start and call each other without
- * retries. Each member then stops once, so that all their connections must move to members that are full.
+ * One application misbehaves beside others, on three members with a login. All connect from the same address, as behind NAT.
  *
- * <p>All applications connect from the same address, as behind NAT, and each declares an address of its own. They can live
- * on their caches for long, so each phase ends with changes that only the registry can bring them.
+ * <p>{@code -Dtests.floods=REGEX} runs only the floods whose names match.
  */
 @Tag("limits")
 @Tag("long")
 @Tag("alone")
+@SuppressWarnings("NullAway.Init") // each test starts what it needs
 class NeighboursIT {
 
     /**
@@ -54,6 +59,17 @@ class NeighboursIT {
 
     /** The user of the neighbours, and its password. */
     private static final String SHOP = "shop";
+
+    private static final String FLOODING = "flooding";
+    private static final String GROUP = "DEFAULT_GROUP";
+    private static final String BATCH = "BatchInstanceRequest";
+    private static final String PUBLISH = "ConfigPublishRequest";
+
+    /** Outlasts the 10 s after which a member that is late or behind refuses its clients. */
+    private static final Duration FLOOD_MIN = Duration.ofSeconds(12);
+
+    /** One of the hosts of the large service. */
+    private static final String DRAINED = "127.1.0.7";
 
     private static final Duration WAIT_MAX = Duration.ofMinutes(3);
 
@@ -72,8 +88,7 @@ class NeighboursIT {
     @AutoClose
     private DrivenProcess leak;
 
-    @BeforeEach
-    void startTheClusterAndTheLeak() {
+    private void startTheClusterAndTheLeak() {
         assumeTrue(Loopback.has("127.0.0.2"), "needs all loopback addresses");
         ClientVersion version = ClientVersion.V2_5;
         ForeignApplication leaking =
@@ -93,8 +108,17 @@ class NeighboursIT {
                         LEAKING);
     }
 
+    /**
+     * An application makes a new nacos-client for each request, until it has filled the limit of connections on all three
+     * members, and keeps trying. Beside it, Spring Cloud Alibaba and Dubbo applications start and call each other without
+     * retries. Each member then stops once, so that all their connections must move to members that are full.
+     *
+     * <p>Each application declares an address of its own. They can live on their caches for long, so each phase ends with
+     * changes that only the registry can bring them.
+     */
     @Test
     void aLeakOfConnectionsFailsNoCallOfOtherApplications() {
+        startTheClusterAndTheLeak();
         awaitFullMembers();
         try (ServiceInUse spring = new ServiceInUse(springFramework(), operator);
                 ServiceInUse dubbo = new ServiceInUse(dubboFramework(), operator)) {
@@ -111,6 +135,160 @@ class NeighboursIT {
             }
             assertChangesArrive(spring, "the restarts");
         }
+    }
+
+    @Test
+    void floodsOfLargeCallsAndAMassDepartureFailNoCallOfOtherApplications() {
+        cluster = TestCluster.fork(3, "--registry.access.mode=required");
+        TestServer leader = cluster.leader();
+        TestServer follower = cluster.node(leader.equals(cluster.node(0)) ? 1 : 0);
+        leader.http().newUser(SHOP, "public:*:*", "rw");
+        leader.http().newUser(FLOODING, "public:*:*", "rw");
+        String token = leader.http().login(FLOODING, FLOODING);
+        List<SdkConnection> providers = new ArrayList<>();
+        try (Neighbours ofFollower = new Neighbours(follower, SHOP);
+                Neighbours ofLeader = new Neighbours(leader, SHOP)) {
+            List<Neighbours> both = List.of(ofFollower, ofLeader);
+            both.forEach(Neighbours::start);
+            fill(leader, token, providers);
+            both.forEach(neighbours -> neighbours.work(DRAINED));
+
+            floods(token).forEach((name, flood) -> {
+                if (name.matches(System.getProperty("tests.floods", ".*"))) {
+                    both.forEach(flooded -> workBeside(name, flood, flooded, both));
+                }
+            });
+            workBesideAMassDeparture(token, both, providers);
+            both.forEach(Neighbours::assertNothingWasLost);
+        } finally {
+            providers.forEach(SdkConnection::abandon);
+        }
+    }
+
+    /** Makes a service whose list has 2 MB, and 6 MB of texts to search in. */
+    private static void fill(TestServer member, String token, List<SdkConnection> providers) {
+        for (int first = 0; first < 3_000; first += 1_000) {
+            providers.add(SdkConnection.register(member.port()));
+            send(providers.get(providers.size() - 1), token, BATCH, batch("orders", first, 1_000, "x".repeat(400)));
+        }
+        for (int i = 0; i < 60; i++) {
+            send(providers.get(0), token, PUBLISH, publication("entry" + i, i));
+        }
+    }
+
+    private static Map<String, Function<TestServer, Flood>> floods(String token) {
+        Function<TestServer, Http> http =
+                member -> member.http().anonymous().bearer(token).ownConnections();
+        List<Map<String, String>> entries = IntStream.range(0, 2_000)
+                .mapToObj(i -> Map.of("dataId", "absent" + i, "group", GROUP, "tenant", "", "md5", ""))
+                .toList();
+        Map<String, Function<TestServer, Flood>> floods = new LinkedHashMap<>();
+        floods.put(
+                "lists",
+                member -> Flood.overHttp(
+                        List.of(http.apply(member)), "GET", "/v3/admin/ns/instance/list?serviceName=orders"));
+        floods.put(
+                "publications over gRPC",
+                member -> Flood.overGrpc(
+                        member, token, PUBLISH, Stream.of(1, 2, 3).map(version -> publication("rules", version))));
+        floods.put("publications over HTTP", member -> {
+            Http publisher = http.apply(member);
+            List<Http> forms = Stream.of(1, 2, 3)
+                    .map(version -> publisher.form("dataId", "rules", "group", GROUP, "content", text(version)))
+                    .toList();
+            return Flood.overHttp(forms, "POST", "/v1/cs/configs");
+        });
+        floods.put(
+                "batches",
+                member -> Flood.overGrpc(
+                        member,
+                        token,
+                        BATCH,
+                        Stream.of("a", "b", "c").map(version -> batch("jobs", 10_000, 200, version.repeat(400)))));
+        floods.put(
+                "listeners",
+                member -> Flood.overGrpc(
+                        member,
+                        token,
+                        "ConfigBatchListenRequest",
+                        Stream.of(Map.of("listen", true, "configListenContexts", entries))));
+        floods.put(
+                "searches",
+                member -> Flood.overHttp(
+                        List.of(http.apply(member)),
+                        "GET",
+                        "/v1/cs/configs?search=blur&dataId=&group=&config_detail=*nowhere*&pageNo=1&pageSize=100"));
+        return floods;
+    }
+
+    private static void workBeside(
+            String name, Function<TestServer, Flood> start, Neighbours flooded, List<Neighbours> all) {
+        try (Flood flood = start.apply(flooded.member)) {
+            Instant end = Instant.now().plus(FLOOD_MIN);
+            String what = name + " through " + flooded.member.address();
+            System.out.println(Instant.now() + " " + what);
+            do {
+                all.forEach(neighbours -> neighbours.work(DRAINED));
+            } while (Instant.now().isBefore(end));
+            // A problem stays for a minute, so it may be that of an earlier flood.
+            Await.until(
+                    "a problem names the caller of " + what,
+                    WAIT_MAX,
+                    Duration.ofSeconds(1),
+                    () -> flooded.status().contains(flooded.member.address() + " holds back 127.0.0.1"));
+            assertThat(flood.served()).as(what).isPositive();
+            System.out.println(Instant.now() + " " + flood);
+        }
+    }
+
+    /** 300 applications with 60,000 instances disconnect at once. */
+    private void workBesideAMassDeparture(String token, List<Neighbours> all, List<SdkConnection> providers) {
+        int staying = providers.size();
+        for (int i = 0; i < 300; i++) {
+            SdkConnection application =
+                    SdkConnection.register(all.get(i % 2).member.port());
+            providers.add(application);
+            for (int service = 0; service < 4; service++) {
+                send(application, token, BATCH, batch("leaving" + i + "-" + service, 20_000, 50, ""));
+            }
+        }
+        Await.until("all members have them", WAIT_MAX, () -> running().allMatch(member -> instances(member) > 63_000));
+
+        providers.subList(staying, providers.size()).forEach(SdkConnection::abandon);
+
+        Await.until("they are gone", WAIT_MAX, () -> {
+            all.forEach(neighbours -> neighbours.work(DRAINED));
+            return running().allMatch(member -> instances(member) == 3_000 + 2 * all.size());
+        });
+    }
+
+    private static double instances(TestServer member) {
+        return Metrics.of(member).value("registry_instances");
+    }
+
+    private static void send(SdkConnection connection, String token, String type, Map<String, ?> body) {
+        Message answer = connection.request(Flood.request(token, type, body));
+        assertThat(answer.resultCode()).as("%s", answer).isEqualTo(200);
+    }
+
+    private static Map<String, ?> batch(String service, int firstHost, int count, String note) {
+        List<Map<String, Object>> instances = IntStream.range(firstHost, firstHost + count)
+                .mapToObj(host -> NamingClient.instance(
+                        "127.1." + host / 256 + "." + host % 256, 80, "metadata", Map.of("note", note)))
+                .toList();
+        return Map.of(
+                "type", "batchRegisterInstance", "groupName", GROUP, "serviceName", service, "instances", instances);
+    }
+
+    private static Map<String, ?> publication(String dataId, int version) {
+        return Map.of("dataId", dataId + ".yaml", "group", GROUP, "content", text(version));
+    }
+
+    /** Returns 100 KB of YAML. */
+    private static String text(int version) {
+        return IntStream.range(0, 3_200)
+                .mapToObj(line -> "key%08d: value-%012d\n".formatted(line, version * 7_919 + line))
+                .collect(Collectors.joining());
     }
 
     private Framework springFramework() {
