@@ -13,7 +13,7 @@ const RULES = {
   'service-name': upTo(512, new RegExp(`^(?!@|.*@@)[^${BLANK}\\u4e00-\\u9fa5]+$`, 'u')),
   'group-name': upTo(128, /^[\w:.-]+$/),
   'cluster-name': upTo(64, /^[A-Za-z\d-]+$/),
-  'data-id': upTo(256, /^[\w:.-]+$/),
+  'data-id': upTo(256, /^(?!\.\.?$)[\w:.-]+$/),
   'gray-name': upTo(64, /^[\w:.-]+$/),
   'zone-name': upTo(64, /^[A-Za-z\d][\w:.-]*$/),
   'account-name': upTo(64, new RegExp(`^[^${BLANK}"\\\\]+$`, 'u')),

@@ -4,10 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.cli.shell.ServerOptions;
 import io.registry.server.core.config.ConfigOperator;
+import io.registry.server.core.model.config.ConfigEdit;
+import io.registry.server.core.model.config.ConfigKey;
+import io.registry.server.core.model.config.WriteContext;
+import io.registry.server.core.persistent.ConfigCommand;
+import io.registry.server.core.persistent.PersistentStore;
 import io.registry.server.remote.Call;
+import io.registry.server.storage.BackupFile;
+import io.registry.server.storage.BackupSource;
 import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.TestServer;
+import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -924,13 +932,32 @@ class ConfigCommandsTest {
 
     @Test
     void aPullStaysInsideItsFolder(@TempDir Path outside) throws IOException {
-        List.of("../up", ".git/config", "G/..", "L/a", "G/a", "G/A")
-                .forEach(name -> shell.ok("config put --text=x", name));
+        // Names of dots can only come from the data of an earlier release.
+        PersistentStore store = new PersistentStore();
+        ConfigEdit edit = new ConfigEdit("x", ConfigOperator.md5("x"), null, "", null, "", null, null);
+        long write = 0;
+        for (String name : List.of("../up", ".git/config", "G/..", "L/a", "G/a", "G/A")) {
+            String[] names = name.split("/", 2);
+            ConfigKey key = new ConfigKey("earlier", names[0], names[1]);
+            store.apply(new ConfigCommand.PublishConfig(
+                    key, edit, null, new WriteContext("", "", 1, ++write, 10, 1 << 20)));
+        }
+        ByteArrayOutputStream backup = new ByteArrayOutputStream();
+        BackupFile.write(new BackupSource(1, "c", "n"), store.state(), BackupFile.stateBytes(store.state()), backup);
         Path inner = Files.createDirectory(folder.resolve("inner"));
         Files.createSymbolicLink(inner.resolve("L"), outside);
 
-        assertThat(shell.run("config pull", inner).is(2).err())
-                .contains("../up: not", ".git/config: not", "G/..: not", "L/a: not", "apart from");
+        try (TestServer server = TestServer.start()) {
+            server.http()
+                    .body("application/octet-stream", backup.toByteArray())
+                    .post("/v3/admin/core/ops/restore")
+                    .ok();
+            assertThat(Shell.at(server.address())
+                            .run("config pull -n earlier", inner)
+                            .is(2)
+                            .err())
+                    .contains("../up: not", ".git/config: not", "G/..: not", "L/a: not", "apart from");
+        }
         assertThat(outside).isEmptyDirectory();
         assertThat(folder.toFile().list()).containsExactly("inner");
     }

@@ -260,7 +260,7 @@ class EntriesIT extends BrowserSuite {
                     Entries.zip(Stream.concat(files(0, 60), Stream.of("G/<img src=x>", "x"))
                             .toArray(String[]::new)));
             own.click("Skipped")
-                    .seesRow("illegal", "<img src=x>")
+                    .seesRow("A data id", "<img src=x>")
                     .click("Import…")
                     .confirm();
             own.sees("61 entries");
