@@ -5,7 +5,7 @@ import {explain, joined} from './errors.js';
 import {html, nothing, render, repeat} from './lit.js';
 import {refresh} from './live.js';
 import {mistake} from './names.js';
-import {announce, said} from './outcome.js';
+import {announce} from './outcome.js';
 import {redraw} from './route.js';
 import {session} from './session.js';
 import {t} from './text.js';
@@ -31,7 +31,7 @@ import {button, command, failed, notice} from './ui.js';
  * @property {(values: Values) => boolean} [when] Otherwise the field is hidden, and has no value.
  *
  * @typedef {object} Action
- * @property {string | (() => string)} title Also the label of the confirming button.
+ * @property {() => string} title Also the label of the confirming button. A function, as the language may change.
  * @property {string | ((values: Values) => string | undefined)} [subject] The name of the thing.
  * @property {string} need The permission, in words.
  * @property {Field[]} [fields]
@@ -55,7 +55,8 @@ import {button, command, failed, notice} from './ui.js';
  * @property {(data: any, values: Values) => boolean} [written] Recognizes the change, if its response got lost.
  *
  * @typedef {{done: number, total: number}} Steps
- * @typedef {{result: Result<any>, results: Result<any>[], steps: Steps}} Sent
+ * @typedef {{result: Result<any>, results: Result<any>[], steps: Steps, unsure?: boolean}} Sent `unsure` if a call has
+ *   failed without telling whether it was carried out.
  */
 
 /**
@@ -117,7 +118,7 @@ export function propose(action) {
   // A double click may get here twice, if the action first reads something.
   if (document.querySelector('dialog[open]')) return;
   const {fields = [], need} = action;
-  const title = said(action.title);
+  const title = action.title();
   const dialog = openDialog(title, dismiss);
   let left = false;
   /** @type {Values} */
@@ -161,7 +162,7 @@ export function propose(action) {
       return target && location.assign(target);
     }
     refused = sent;
-    uncertain ||= isUncertain(failure);
+    uncertain ||= Boolean(sent.unsure);
     if (lacksLogin(failure)) {
       resume = () => {
         refused = undefined;
@@ -241,7 +242,7 @@ export function propose(action) {
           </button>`;
     render(
       html`<form @submit=${submit}>
-        <h2>${title} <span>${said(action.subject, values())}</span></h2>
+        <h2>${title} <span>${words(action, values())[1]}</span></h2>
         <div class="fields">${repeat(shown(), field => field.name, edit)}</div>
         <div class="effect">${action.effect(values())}</div>
         ${command(action.calls(values(), files))} ${refused && refusal(refused, need, uncertain)}
@@ -273,7 +274,7 @@ function ignoreSecondClick(event) {
 }
 
 /** @param {Action} action @param {Values} values @returns {[string, string]} */
-const words = ({title, subject}, values) => [said(title), said(subject, values) ?? ''];
+const words = ({title, subject}, values) => [title(), (subject instanceof Function ? subject(values) : subject) ?? ''];
 
 /** @param {Steps} steps */
 const progress = ({done, total}) =>
@@ -284,7 +285,7 @@ const progress = ({done, total}) =>
     : html`<label class="progress"><progress></progress>${t('waitingForServer')}</label>`;
 
 /** @param {Failure} failure */
-const isUncertain = ({status}) => status === 0 || status >= 500;
+const isUncertain = ({status, kind}) => (status === 0 || status >= 500) && kind !== 'not-written';
 
 /** Adds to a failure what may have changed nevertheless. @param {Sent} sent @param {string} need @param {boolean} uncertain */
 function refusal({result: {failure}, steps: {done, total}}, need, uncertain) {
@@ -294,7 +295,7 @@ function refusal({result: {failure}, steps: {done, total}}, need, uncertain) {
   return [
     failed(failure, need),
     done ? notice('warn', t('partlyDone', done, total)) : nothing,
-    uncertain ? notice('warn', t('perhapsDone')) : nothing,
+    uncertain && failure.kind !== 'maybe-written' ? notice('warn', t('perhapsDone')) : nothing,
   ];
 }
 
@@ -315,11 +316,12 @@ async function sendAll({guard}, expected, calls, progressed, written) {
     if (written?.(result.data)) return {result: {}, results, steps: steps()};
     result = {failure: {status: 409, kind: 'conflict'}};
   }
-  for (const call of all) {
-    if (result.failure) break;
+  for (const call of result.failure ? [] : all) {
     progressed(steps());
     result = await send(call);
-    if (!result.failure) results.push(result);
+    const {failure} = result;
+    if (failure) return {result, results, steps: steps(), unsure: call.method !== 'GET' && isUncertain(failure)};
+    results.push(result);
   }
   return {result, results, steps: steps()};
 }
@@ -339,7 +341,7 @@ function announceDone(action, values, {result, results}, after) {
     progressed({done: 0, total: 1});
     const sent = await sendAll(action, after?.data, await undo(values, result, results), progressed);
     const {failure} = sent.result;
-    uncertain ||= Boolean(failure && isUncertain(failure));
+    uncertain ||= Boolean(sent.unsure);
     if (failure) announce(() => [label(), refusal(sent, need, uncertain), offer()]);
     else announceResult(() => t('undone', ...words(action, values)), sent.results);
     refresh();

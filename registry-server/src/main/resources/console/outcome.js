@@ -6,25 +6,18 @@ import {button} from './ui.js';
 
 const SUCCESS_SHOWN_MILLIS = 12_000;
 
-/** @type {unknown} */
+/** @type {(() => unknown) | undefined} */
 let message;
 let fading = 0;
 
 /** The outcome of the last action. A failure stays until it is dismissed. */
 export function outcome() {
   return html`<div class="outcome" role="status">
-    ${message ? html`<div class="toast">${said(message)}${button(t('close'), () => announce(undefined))}</div>` : nothing}
+    ${message ? html`<div class="toast">${message()}${button(t('close'), () => announce(undefined))}</div>` : nothing}
   </div>`;
 }
 
-/**
- * Texts that outlast a render come as functions, because the language may change.
- * @template T @template {unknown[]} A
- * @param {T | ((...values: A) => T)} text @param {A} values @returns {T}
- */
-export const said = (text, ...values) => (text instanceof Function ? text(...values) : text);
-
-/** @param {unknown} content */
+/** @param {(() => unknown) | undefined} content A function, as the language may change. */
 export function announce(content, fades = false) {
   message = content;
   clearTimeout(fading);

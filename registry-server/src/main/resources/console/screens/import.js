@@ -81,7 +81,7 @@ async function choose(event) {
   try {
     upload = dump ? undefined : await copied(chosen);
   } catch (error) {
-    announce(notice('bad', String(error)));
+    announce(() => notice('bad', String(error)));
   }
   // Otherwise choosing the same file again, after mending it, would go unnoticed.
   input.value = '';
