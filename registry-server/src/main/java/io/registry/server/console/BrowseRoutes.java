@@ -184,12 +184,11 @@ final class BrowseRoutes {
         String application = params.get(APPLICATION);
         ServiceRow.State state = params.get(STATE);
         Function<ServiceKey, ServiceRow> row = key -> ServiceRow.of(services.viewOrAbsent(key), outages);
-        List<ServiceKey> found = listed(namespace)
+        List<ServiceKey> found = listed(namespace, call.caller())
                 .filter(applications
                         .runningAt(listing.search())
                         .or(key -> applications.matches(listing.search(), key, key.group(), key.namespace())))
                 .filter(key -> application == null || applications.of(key).contains(application))
-                .filter(policy.readableServices(call.caller()))
                 // The list of services always asks for these, so spare it counting all instances.
                 .filter(key ->
                         state != ServiceRow.State.DOWN || outages.current().containsKey(key))
@@ -215,26 +214,32 @@ final class BrowseRoutes {
         String namespace = params.get(NAMESPACE);
         Paging paging = params.get(PAGING);
         ListQuery listing = new ListQuery(params.get(SearchTerms.PARAM), "", paging.number(), paging.size());
-        Predicate<ServiceKey> visible = policy.readableServices(call.caller());
-        if (listed(namespace).filter(Dubbo::isInterface).noneMatch(visible)) {
+        if (listed(namespace, call.caller()).noneMatch(Dubbo::isInterface)) {
             return RecordJson.success(new Grouped(null));
         }
-        var groups = applications.group(listed(namespace).filter(visible), listing.search());
+        var groups = applications.group(listed(namespace, call.caller()), listing.search());
         return RecordJson.success(new Grouped(listing.page(groups.entrySet().stream(), groups.size())
                 .map(group -> applications.row(group.getKey(), group.getValue()))));
     }
 
-    /** Returns the services in order, with those that are down and have expired. */
-    private Stream<ServiceKey> listed(@Nullable String namespace) {
+    /** Returns the services that a caller may see in order, with those that are down and have expired. */
+    private Stream<ServiceKey> listed(@Nullable String namespace, Principal caller) {
         Set<ServiceKey> down = outages.current().keySet();
-        Collection<ServiceKey> existing = namespace == null
-                ? services.services()
-                : services.services(namespace).keySet();
+        Stream<ServiceKey> existing = (namespace == null ? services.namespaces() : List.of(namespace))
+                .stream()
+                        .flatMap(each ->
+                                policy
+                                        .readableServices(
+                                                caller,
+                                                each,
+                                                services.services(each).navigableKeySet())
+                                        .stream());
         return Stream.concat(
                         down.stream()
                                 .filter(key ->
-                                        namespace == null || key.namespace().equals(namespace)),
-                        existing.stream().filter(key -> !down.contains(key)))
+                                        namespace == null || key.namespace().equals(namespace))
+                                .filter(policy.readableServices(caller)),
+                        existing.filter(key -> !down.contains(key)))
                 .sorted();
     }
 
@@ -410,9 +415,8 @@ final class BrowseRoutes {
             Hits found = new Hits(List.of(), addresses, List.of(), List.of(), List.of(), null, 0, 0, Map.of());
             return RecordJson.success(found, List.of());
         }
-        List<ServiceKey> matching = listed(null)
+        List<ServiceKey> matching = listed(null, caller)
                 .filter(key -> applications.matches(search, key, "", ""))
-                .filter(policy.readableServices(caller))
                 .toList();
         // Shortest first, so that an exact match is never crowded out.
         List<ServiceName> named = matching.stream()
@@ -420,9 +424,8 @@ final class BrowseRoutes {
                 .limit(HITS_MAX)
                 .map(ServiceName::of)
                 .toList();
-        List<ApplicationCatalog.Name> providing = listed(null)
+        List<ApplicationCatalog.Name> providing = listed(null, caller)
                 .filter(Dubbo::isInterface)
-                .filter(policy.readableServices(caller))
                 .flatMap(key -> ApplicationCatalog.ofInterface(services.viewOrAbsent(key)).stream()
                         .filter(search::match)
                         .map(name -> new ApplicationCatalog.Name(key.namespace(), name)))

@@ -113,6 +113,8 @@ class CostTest {
     @CsvSource({
         "GET, /v3/admin/ns/instance/list, '', SCAN",
         "GET, /prometheus, '', SCAN",
+        "GET, /v1/ns/operator/metrics, onlyStatus=false, SMALL",
+        "GET, /v3/admin/ns/client, clientId=c, SMALL",
         "GET, /v1/cs/configs, dataId=d, SMALL",
         "GET, /v1/cs/configs, search=accurate, SCAN",
         "GET, /v1/cs/configs, exportV2=true, SCAN",

@@ -89,28 +89,14 @@ public final class SubscriberSearch {
 
     private Subscriptions here(SubscriptionFilter filter, @Nullable Subscription after, int max) {
         Subscriptions.First first = new Subscriptions.First(after, max);
-        for (HttpSubscriptions.Subscription subscription : http.all()) {
-            HttpSubscriptions.Endpoint endpoint = subscription.endpoint();
-            if (filter.matches(endpoint.address(), subscription.service())) {
-                first.add(new Subscription(
-                        endpoint.address(),
-                        false,
-                        subscription.service(),
-                        subscription.clusters(),
-                        endpoint.ip(),
-                        endpoint.port(),
-                        endpoint.agent(),
-                        endpoint.app()));
-            }
-        }
         ServiceKey wanted = filter.service();
         if (wanted == null) {
-            ClientId client = new ClientId(filter.client());
+            ClientId id = new ClientId(filter.client());
+            ClientId client = clients.details(id) == null ? HttpSubscriptions.idOf(filter.client()) : id;
             pushes.subscriptions(client)
                     .forEach((service, filters) -> filters.forEach(clusters -> add(first, client, service, clusters)));
         } else {
-            List<ServiceKey> matching =
-                    filter.part() ? pushes.subscribedServices(service -> filter.matches("", service)) : List.of(wanted);
+            List<ServiceKey> matching = filter.part() ? pushes.subscribedServices(filter::matches) : List.of(wanted);
             for (ServiceKey service : matching) {
                 pushes.forSubscribers(service, (client, clusters) -> add(first, client, service, clusters));
             }
@@ -130,6 +116,19 @@ public final class SubscriberSearch {
                     details.remotePort(),
                     details.version(),
                     details.appName()));
+            return;
+        }
+        HttpSubscriptions.Endpoint endpoint = http.endpoint(client, service, clusters);
+        if (endpoint != null) {
+            first.add(new Subscription(
+                    endpoint.address(),
+                    false,
+                    service,
+                    clusters,
+                    endpoint.ip(),
+                    endpoint.port(),
+                    endpoint.agent(),
+                    endpoint.app()));
         }
     }
 

@@ -24,14 +24,13 @@ public record SubscriptionFilter(String client, @Nullable ServiceKey service, bo
         return new SubscriptionFilter("", service, true);
     }
 
-    public boolean matches(String subscriber, ServiceKey other) {
-        if (service == null) {
-            return subscriber.equals(client);
+    /** Returns whether this filter selects by service, and selects that one. */
+    public boolean matches(ServiceKey other) {
+        if (service == null || !part) {
+            return other.equals(service);
         }
-        return part
-                ? other.namespace().equals(service.namespace())
-                        && other.group().contains(service.group())
-                        && other.name().contains(service.name())
-                : other.equals(service);
+        return other.name().contains(service.name())
+                && other.namespace().equals(service.namespace())
+                && other.group().contains(service.group());
     }
 }

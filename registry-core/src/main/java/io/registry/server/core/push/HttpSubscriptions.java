@@ -96,7 +96,7 @@ public final class HttpSubscriptions {
      * pushes arrive.
      */
     public CompletionStage<ServiceAnswer> renew(ServiceKey service, Selection selection, Endpoint endpoint) {
-        ClientId client = new ClientId(ID_PREFIX + endpoint.address());
+        ClientId client = idOf(endpoint.address());
         return loop.call(() -> {
             Key key = new Key(client, service, selection.clusters());
             Lease known = leases.get(key);
@@ -131,8 +131,17 @@ public final class HttpSubscriptions {
 
     /** Returns the endpoint of a subscription, or null if it is not one of these. */
     public @Nullable Endpoint endpoint(SubscriptionState subscription) {
-        Lease lease = leases.get(new Key(subscription.client(), subscription.service(), subscription.clusters()));
+        return endpoint(subscription.client(), subscription.service(), subscription.clusters());
+    }
+
+    public @Nullable Endpoint endpoint(ClientId client, ServiceKey service, String clusters) {
+        Lease lease = leases.get(new Key(client, service, clusters));
         return lease == null ? null : lease.endpoint;
+    }
+
+    /** Returns the id of the subscriber at an {@link Endpoint#address}. */
+    public static ClientId idOf(String address) {
+        return new ClientId(ID_PREFIX + address);
     }
 
     /** Returns the IP address of a subscriber, or null if it is not one of these. */

@@ -13,6 +13,7 @@ import io.registry.server.core.member.SubscriptionFilter;
 import io.registry.server.core.model.Fault;
 import io.registry.server.core.service.ReferenceTime;
 import io.registry.server.http.Access;
+import io.registry.server.http.Cost;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Operation;
 import io.registry.server.http.PageBody;
@@ -113,6 +114,7 @@ final class ClientRoutes {
 
     private <C> Operation detailOperation(ClientFormat<C, ?, ?> format, Class<C> client) {
         return Operation.of("Describes a client.", call -> detail(call, format))
+                .costing(Cost.SMALL)
                 .params(CLIENT)
                 .returns(client);
     }

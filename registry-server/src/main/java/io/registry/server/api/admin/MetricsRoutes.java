@@ -103,7 +103,7 @@ final class MetricsRoutes {
     private Operation metrics(Api api, Function<Object, Response> respond) {
         Handler handler = call -> respond.apply(statusOnly(call) ? new NodeStatus(readiness.status()) : count(api));
         return Operation.of("Reports this member's status, and counts its services and clients.", handler)
-                .costing(call -> statusOnly(call) ? Cost.URGENT : Cost.SCAN)
+                .costing(call -> statusOnly(call) ? Cost.URGENT : Cost.SMALL)
                 .params(ONLY_STATUS);
     }
 

@@ -83,7 +83,8 @@ class SubscriberListTest {
         other.handle(PeerCall.LIST_SUBSCRIPTIONS, command -> {
             Subscriptions.First first = new Subscriptions.First(command.after(), told);
             there.stream()
-                    .filter(each -> command.filter().matches(each.client(), each.service()))
+                    .filter(each -> command.filter().matches(each.service())
+                            || command.filter().client().equals(each.client()))
                     .forEach(first::add);
             return first.toSubscriptions();
         });
