@@ -68,7 +68,7 @@ final class NodeCapacity {
                 threads.httpReserve(),
                 new Permits(
                         heap.scans(),
-                        httpLimits.bytes() / 2,
+                        httpLimits.bytes() / 4 * 3,
                         connections::isMostlyHeld,
                         base.heldBack(),
                         clock::nanos));

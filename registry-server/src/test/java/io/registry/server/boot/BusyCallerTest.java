@@ -23,6 +23,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -42,7 +43,7 @@ class BusyCallerTest {
     private static Http http;
 
     private final List<Permits.Permit> held = new ArrayList<>();
-    private final RawConnections connections = new RawConnections(server.port());
+    private RawConnections connections;
 
     @BeforeAll
     static void start() {
@@ -53,6 +54,11 @@ class BusyCallerTest {
     @AfterAll
     static void stop() {
         server.close();
+    }
+
+    @BeforeEach
+    void connect() {
+        connections = new RawConnections(server.port());
     }
 
     @AfterEach

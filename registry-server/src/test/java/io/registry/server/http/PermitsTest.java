@@ -22,7 +22,6 @@ class PermitsTest {
     private static final Origin OPERATOR = POLLER.as("ann");
     private static final Origin OTHER = Origin.of(Origin.Protocol.HTTP, "127.0.0.8");
 
-    /** With 1GB of heap. */
     private static final long ROOM = 170L << 20;
 
     private final CoreFixture core = new CoreFixture();
