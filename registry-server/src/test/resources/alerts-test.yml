@@ -79,10 +79,11 @@ tests:
   - name: a heap is nearly full only if collections do not free it
     interval: 1m
     input_series:
-      - {series: 'jvm_memory_max_bytes{job="registry",instance="a",area="heap",id="G1 Old Gen"}', values: 1000x30}
-      - {series: 'jvm_memory_max_bytes{job="registry",instance="a",area="heap",id="G1 Eden Space"}', values: -1x30}
-      - {series: 'jvm_memory_used_bytes{job="registry",instance="a",area="heap",id="G1 Old Gen"}', values: 300x14 840x15}
-      - {series: 'jvm_memory_used_bytes{job="registry",instance="a",area="heap",id="G1 Eden Space"}', values: 600x7 20 600x5 20x15}
+      - {series: 'jvm_memory_max_bytes{job="registry",instance="a",area="heap",id="ZGC Old Generation"}', values: 1000x30}
+      - {series: 'jvm_memory_max_bytes{job="registry",instance="a",area="heap",id="ZGC Young Generation"}', values: 1000x30}
+      - {series: 'registry_heap_max_bytes{job="registry",instance="a"}', values: 1000x30}
+      - {series: 'jvm_memory_used_bytes{job="registry",instance="a",area="heap",id="ZGC Old Generation"}', values: 300x14 840x15}
+      - {series: 'jvm_memory_used_bytes{job="registry",instance="a",area="heap",id="ZGC Young Generation"}', values: 600x7 20 600x5 20x15}
     promql_expr_test:
       - {expr: 'ALERTS{alertname="RegistryHeapNearlyFull"}', eval_time: 14m}
       - expr: count by (instance) (ALERTS{alertname="RegistryHeapNearlyFull",alertstate="firing"})

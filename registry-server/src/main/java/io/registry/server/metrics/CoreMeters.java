@@ -50,6 +50,10 @@ public final class CoreMeters {
                 "Drains in force.",
                 () -> services.drains().all().size());
         meters.gauge(
+                "registry.heap.max.bytes",
+                "The largest size of the heap. With ZGC, each of the JVM's pools reports all of it.",
+                Runtime.getRuntime()::maxMemory);
+        meters.gauge(
                 "registry.persistent.bytes",
                 "Memory counted against the limit of the persistent state.",
                 local.store()::bytes);
