@@ -1,5 +1,6 @@
 package io.registry.server.raft;
 
+import com.google.common.collect.MapMaker;
 import io.registry.api.error.RegistryException;
 import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.ForwardingLog;
@@ -7,10 +8,12 @@ import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.metrics.Meters;
 import io.registry.server.raft.port.Refusal;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
@@ -33,6 +36,7 @@ public final class MeteredLog extends ForwardingLog {
         OVERLOADED,
         LIMIT,
         NOT_READY,
+        CONFLICT,
         OTHER;
 
         static Cause of(Throwable failure) {
@@ -53,6 +57,10 @@ public final class MeteredLog extends ForwardingLog {
     private final LongSupplier nanos;
     private final LongConsumer writeNanos;
     private final Map<Cause, LongAdder> failures = new EnumMap<>(Cause.class);
+
+    /** The refusal for a limit may pass this log more than once. */
+    private final Set<Throwable> counted =
+            Collections.newSetFromMap(new MapMaker().weakKeys().makeMap());
 
     public MeteredLog(PersistentLog log, LongSupplier nanos, Meters meters) {
         super(log);
@@ -83,18 +91,20 @@ public final class MeteredLog extends ForwardingLog {
             throw e;
         }
         var unused = write.whenComplete((result, failure) -> {
-            if (failure == null) {
-                writeNanos.accept(nanos.getAsLong() - startNanos);
-            } else {
+            if (failure != null) {
                 count(failure);
+            } else if (result == CommandResult.CONFLICT) {
+                count(Cause.CONFLICT);
+            } else {
+                writeNanos.accept(nanos.getAsLong() - startNanos);
             }
         });
         return write;
     }
 
     /**
-     * Counts a write that fails before its step. The step's own proposals count by themselves, and a read's
-     * {@link #catchUp} does not count.
+     * Counts a write that fails before its step, or that the step finds above a limit. The step's own proposals count by
+     * themselves, and a read's {@link #catchUp} does not count.
      */
     @Override
     public <T extends @Nullable Object> CompletionStage<T> whenCurrent(Supplier<CompletionStage<T>> step) {
@@ -104,14 +114,26 @@ public final class MeteredLog extends ForwardingLog {
             return step.get();
         });
         var unused = write.whenComplete((result, failure) -> {
-            if (failure != null && !began.get()) {
+            if (failure != null && (!began.get() || Cause.of(failure) == Cause.LIMIT)) {
                 count(failure);
             }
         });
         return write;
     }
 
+    @Override
+    public void refused(RegistryException refusal) {
+        count(refusal);
+    }
+
     private void count(Throwable failure) {
-        Objects.requireNonNull(failures.get(Cause.of(failure))).increment();
+        Cause cause = Cause.of(failure);
+        if (cause != Cause.LIMIT || counted.add(Refusal.root(failure))) {
+            count(cause);
+        }
+    }
+
+    private void count(Cause cause) {
+        Objects.requireNonNull(failures.get(cause)).increment();
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.core.FakeLog;
 import io.registry.server.core.LateLog;
@@ -60,6 +61,19 @@ class MeteredLogTest {
 
         assertThat(failures()).isEqualTo(Map.of("no-leader", 1.0));
         assertThat(registry.get("registry.persistent.write").timer().count()).isZero();
+    }
+
+    @Test
+    void aLimitThatAStepFindsCountsOnce() {
+        RegistryException refusal = new RegistryException(ErrorCode.OVER_LIMIT, "too many");
+        PersistentLog log = metered(late);
+
+        assertThat(log.whenCurrent(() -> CompletableFuture.failedFuture(refusal)))
+                .isCompletedExceptionally();
+        assertThat(failures()).isEqualTo(Map.of("limit", 1.0));
+
+        log.refused(refusal);
+        assertThat(failures()).isEqualTo(Map.of("limit", 1.0));
     }
 
     @Test

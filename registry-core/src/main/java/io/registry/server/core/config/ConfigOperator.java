@@ -350,10 +350,7 @@ public final class ConfigOperator {
     /** Like the other form, with the application for a new entry whose draft names none. */
     public CompletionStage<@Nullable Void> publish(
             Origin origin, ConfigKey key, Draft draft, String replaces, String defaultApplication) {
-        ConfigEdit edit = checked(key, draft, defaultApplication);
-        if (!store.state().configuration().containsKey(key)) {
-            checkRoom(1);
-        }
+        ConfigEdit edit = admitted(key, draft, defaultApplication);
         String condition = replaces.isBlank() ? null : replaces;
         return log.propose(
                         new ConfigCommand.PublishConfig(key, edit, condition, history.context(origin, draft.message())))
@@ -384,8 +381,7 @@ public final class ConfigOperator {
      */
     public CompletionStage<@Nullable Void> createWithHistory(
             Origin origin, ConfigKey key, Draft draft, List<PastVersion> versions) {
-        ConfigEdit edit = checked(key, draft, "");
-        checkRoom(1);
+        ConfigEdit edit = admitted(key, draft, "");
         List<ImportedHistory.Version> past = versions.stream()
                 .map(version -> new ImportedHistory.Version(
                         version.change(),
@@ -417,9 +413,41 @@ public final class ConfigOperator {
         return log.catchUp();
     }
 
-    /** Throws if {@link #publish} would reject the draft under any key. */
+    /** Runs the checks of a write, and lets it count as failed if it is above a limit. A dry run does without. */
+    public <T extends @Nullable Object> T admit(List<Draft> written, Supplier<T> checks) {
+        if (written.stream().anyMatch(drafts::isTooLarge)) {
+            log.refused(new RegistryException(ErrorCode.OVER_LIMIT, "a text is too large"));
+            return checks.get();
+        }
+        try {
+            return checks.get();
+        } catch (RegistryException e) {
+            if (e.code() == ErrorCode.OVER_LIMIT) {
+                log.refused(e);
+            }
+            throw e;
+        }
+    }
+
+    /** Like {@link #checkRoom}, for a write. */
+    public void admit(int more) {
+        var unused = admit(List.of(), () -> {
+            checkRoom(more);
+            return more;
+        });
+    }
+
+    private ConfigEdit admitted(ConfigKey key, Draft draft, String defaultApplication) {
+        ConfigEdit edit = admit(List.of(draft), () -> checked(key, draft, defaultApplication));
+        if (!store.state().configuration().containsKey(key)) {
+            admit(1);
+        }
+        return edit;
+    }
+
+    /** Refuses a write if {@link #publish} would reject its draft under any key. */
     public void check(Draft draft) {
-        var unused = drafts.edit(draft, "");
+        var unused = admit(List.of(draft), () -> drafts.edit(draft, ""));
     }
 
     /** Throws if {@link #publish} would reject the key, the draft or its text. */

@@ -63,6 +63,13 @@ record Drafts(PersistentStore store, int textBytesMax) {
                 tags(draft.tags()));
     }
 
+    boolean isTooLarge(ConfigOperator.Draft draft) {
+        String text = draft.text();
+        return text != null
+                && 3L * text.length() > textBytesMax
+                && text.getBytes(StandardCharsets.UTF_8).length > textBytesMax;
+    }
+
     private void checkSize(byte[] text) {
         if (text.length > textBytesMax) {
             throw Fault.TEXT_TOO_LARGE.on(

@@ -88,9 +88,10 @@ public final class GrayOperator {
             String replaces) {
         GrayRules.name(name);
         ConfigTexts texts = store.state().texts(key);
-        ConfigEdit edit = draft.text() == null ? null : checked(texts, name, draft);
+        ConfigEdit edit =
+                draft.text() == null ? null : configuration.admit(List.of(draft), () -> checked(texts, name, draft));
         if (edit != null && texts.gray().named(name) == null) {
-            configuration.checkRoom(1);
+            configuration.admit(1);
         }
         WriteContext context = configuration.history().context(origin, draft.message());
         return log.propose(new ConfigCommand.PublishGray(

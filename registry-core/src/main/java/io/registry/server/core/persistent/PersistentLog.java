@@ -1,5 +1,6 @@
 package io.registry.server.core.persistent;
 
+import io.registry.api.error.RegistryException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -26,7 +27,7 @@ public interface PersistentLog extends AutoCloseable {
      *
      * @return the state machine's result, once the command is committed, applied on this member and delivered to the
      *     listener
-     * @throws io.registry.api.error.RegistryException directly or through the stage: {@code NO_LEADER} without a
+     * @throws RegistryException directly or through the stage: {@code NO_LEADER} without a
      *     quorum, {@code STORAGE} if this member cannot store it, {@code OVERLOADED} if too many proposals are pending,
      *     {@code OVER_LIMIT} if the command or state is too large, {@code NOT_READY} if the cluster is below its
      *     {@link FeatureLevel}. Except after the last two, the command may still commit
@@ -35,6 +36,9 @@ public interface PersistentLog extends AutoCloseable {
 
     /** Throws {@code OVER_LIMIT} if {@link #propose} would find no room for a command in the state. */
     default void checkRoom(PersistentCommand command) {}
+
+    /** Takes note of a write that was refused before it could be proposed. */
+    default void refused(RegistryException refusal) {}
 
     /**
      * Runs a step once this member shows everything that was committed before the call. A write that is refused, skipped

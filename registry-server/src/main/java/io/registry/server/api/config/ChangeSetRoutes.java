@@ -101,7 +101,11 @@ final class ChangeSetRoutes {
     private Response apply(HttpCall call) {
         ChangeSet set = read(call, Rule.OPERATE, true);
         Heal heal = call.params().get(Rollbacks.HEAL);
-        ChangeSets.Checked checked = changeSets.check(call, set, Rule.OPERATE);
+        ChangeSets.Checked checked = configuration.admit(
+                set.items().stream()
+                        .flatMap(item -> Stream.ofNullable(item.draft()))
+                        .toList(),
+                () -> changeSets.check(call, set, Rule.OPERATE));
         if (heal != null) {
             return rollbacks.apply(call, heal, set, checked, true);
         }

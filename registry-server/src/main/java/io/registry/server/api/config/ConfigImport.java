@@ -234,7 +234,7 @@ final class ConfigImport {
         List<ConfigKey> present = wanted.keySet().stream()
                 .filter(key -> configuration.get(key) != null)
                 .toList();
-        configuration.checkRoom(wanted.size() - present.size());
+        configuration.admit(wanted.size() - present.size());
         if (policy != Policy.OVERWRITE) {
             existing.addAll(present);
             present.forEach(wanted::remove);

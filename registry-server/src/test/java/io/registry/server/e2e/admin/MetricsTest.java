@@ -68,6 +68,26 @@ class MetricsTest {
     }
 
     @Test
+    void aWriteAboveALimitOrWithAFailedConditionCountsAsFailed() {
+        try (TestServer server = TestServer.start(
+                "--registry.limits.configuration-entries=1", "--registry.limits.configuration-size=1KB")) {
+            Http http = server.http();
+            String path = "/v1/cs/configs";
+            http.post(path, "group", "G", "dataId", "a", "content", "1").ok();
+
+            http.post(path, "group", "G", "dataId", "a", "content", "x".repeat(2_000))
+                    .expect(400);
+            http.post(path, "group", "G", "dataId", "b", "content", "1").expect(429);
+            http.header("casMd5", "other")
+                    .post(path, "group", "G", "dataId", "a", "content", "2")
+                    .expect(500);
+
+            awaitValue(server, "registry_persistent_write_failures_total{cause=\"limit\"}", 2);
+            awaitValue(server, "registry_persistent_write_failures_total{cause=\"conflict\"}", 1);
+        }
+    }
+
+    @Test
     void httpRequestsAreCountedInAFixedSetOfSeries() {
         try (TestServer server = TestServer.start()) {
             Http http = server.http().anonymous();
