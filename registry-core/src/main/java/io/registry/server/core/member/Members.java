@@ -153,10 +153,8 @@ public final class Members implements PeerCalls.Answers {
         // Named calls skip a member that is down, or every screen would wait for the deadline during an outage.
         CompletableFuture<Boolean> skipped =
                 command instanceof PeerCommand.Invoke ? isDown.apply(member) : CompletableFuture.completedFuture(false);
-        return skipped.thenCompose(skip -> skip
-                ? CompletableFuture.failedFuture(
-                        new PeerCallException(PeerCallException.Reason.UNREACHED, "no message from it arrives"))
-                : peers.ask(member, bytes, deadline));
+        return skipped.thenCompose(skip ->
+                skip ? CompletableFuture.failedFuture(PeerCallException.down()) : peers.ask(member, bytes, deadline));
     }
 
     @Override

@@ -17,11 +17,22 @@ public final class PeerCallException extends RuntimeException {
         REFUSED
     }
 
+    private static final String DOWN = "no message from it arrives";
+
     private final Reason reason;
 
     public PeerCallException(Reason reason, String message) {
         super(message, null, false, false);
         this.reason = reason;
+    }
+
+    static PeerCallException down() {
+        return new PeerCallException(Reason.UNREACHED, DOWN);
+    }
+
+    /** Returns whether a call was skipped, because its member has been silent for seconds. */
+    public static boolean isDown(@Nullable Throwable failure) {
+        return failure instanceof PeerCallException call && DOWN.equals(call.getMessage());
     }
 
     public Reason reason() {

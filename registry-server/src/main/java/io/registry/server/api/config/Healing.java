@@ -7,6 +7,7 @@ import io.registry.server.api.config.ListenerQueries.Listener;
 import io.registry.server.core.config.Heal;
 import io.registry.server.core.event.Failures;
 import io.registry.server.core.member.MemberResult;
+import io.registry.server.core.member.PeerCallException;
 import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.Fault.Note;
 import io.registry.server.core.model.config.ConfigKey;
@@ -84,8 +85,12 @@ final class Healing {
         Response response(Writes writes);
     }
 
-    /** The listeners that do not report their outcome, and the members that did not answer. */
-    private record Audience(Map<ConfigKey, List<Listener>> listeners, List<String> silent) {
+    /**
+     * The listeners that do not report their outcome, and the members that did not answer.
+     *
+     * @param partial whether a silent member may serve listeners. Those of one that is down have moved, or get no write
+     */
+    private record Audience(Map<ConfigKey, List<Listener>> listeners, List<String> silent, boolean partial) {
 
         static Audience of(List<MemberResult<Found>> members) {
             return new Audience(
@@ -97,7 +102,9 @@ final class Healing {
                     members.stream()
                             .filter(member -> member.value() == null)
                             .map(member -> member.member().http())
-                            .toList());
+                            .toList(),
+                    members.stream()
+                            .anyMatch(member -> member.value() == null && !PeerCallException.isDown(member.failure())));
         }
 
         List<Listener> of(ConfigKey key) {
@@ -156,7 +163,7 @@ final class Healing {
                     ? !affected.isEmpty()
                     : affected.stream().anyMatch(each -> each.refresh() == Refresh.RETRYING);
             boolean possible = step.interim().draft() != null;
-            if (possible && (needed || always && !audience.silent().isEmpty())) {
+            if (possible && (needed || always && audience.partial())) {
                 twice.add(step);
                 addresses.put(
                         step.key(), affected.stream().map(Listener::address).collect(Collectors.toSet()));
@@ -272,7 +279,7 @@ final class Healing {
                     return;
                 }
                 last = Audience.of(members);
-                if (last.silent().isEmpty() && isConfirmed()) {
+                if (!last.partial() && isConfirmed()) {
                     over.complete(true);
                 } else {
                     poll();
