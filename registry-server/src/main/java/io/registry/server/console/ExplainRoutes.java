@@ -7,7 +7,10 @@ import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.Principal;
 import io.registry.server.auth.Resource;
 import io.registry.server.auth.Rule;
+import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.model.naming.Drain;
+import io.registry.server.core.model.naming.InstanceOverride;
+import io.registry.server.core.model.naming.OverrideTarget;
 import io.registry.server.core.model.naming.Traffic;
 import io.registry.server.core.query.Paging;
 import io.registry.server.core.service.Selection;
@@ -30,12 +33,14 @@ import io.registry.server.http.ServiceNames;
 import io.registry.server.http.Subject;
 import io.registry.server.http.Watch;
 import io.registry.server.net.ip.Spellings;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -284,10 +289,29 @@ final class ExplainRoutes {
         if (instance != null) {
             text += reason == Reason.DRAINED ? drainedArea(instance, view) : rule(reason, instance, view, selection);
         }
+        if (instance != null && reason != Reason.DRAINED) {
+            text += instances.overrides(service, instance).stream()
+                    .map(each -> override(each.getKey(), each.getValue()))
+                    .collect(Collectors.joining());
+        }
         if (instance != null && instance.source() == InstanceRows.Source.MIRROR) {
             text += " It is a copy: the instance is registered on the other side of a mirror.";
         }
         return new Finding(reason, text, instance, subscription);
+    }
+
+    private static String override(OverrideTarget target, InstanceOverride set) {
+        String values = Stream.of(
+                        set.enabled() == null ? "" : "enabled=" + set.enabled(),
+                        set.weight() == null ? "" : "weight=" + set.weight(),
+                        set.metadata().isEmpty()
+                                ? ""
+                                : "the metadata "
+                                        + UntrustedText.truncate(set.metadata().toString(), 100))
+                .filter(each -> !each.isEmpty())
+                .collect(Collectors.joining(", "));
+        return " An override with the scope " + target.scope().name().toLowerCase(Locale.ROOT) + " has set " + values
+                + " since " + Instant.ofEpochSecond(set.setAtMillis() / 1_000) + ".";
     }
 
     /** Returns the sentence that names a drained network or zone with this instance, if there is one. */

@@ -289,6 +289,23 @@ final class InstanceRows {
         return departure != null && MirrorIds.isImports(departure.client()) ? Source.MIRROR : null;
     }
 
+    /** Returns the overrides of all scopes that apply to an instance. */
+    List<Map.Entry<OverrideTarget, InstanceOverride>> overrides(ServiceKey service, Row row) {
+        long wallMillis = local.clock().wallMillis();
+        return local.store().state().service(service).overrides().entrySet().stream()
+                .filter(each -> !each.getValue().isExpired(wallMillis) && covers(each.getKey(), row))
+                .toList();
+    }
+
+    private static boolean covers(OverrideTarget target, Row row) {
+        return switch (target.scope()) {
+            case INCARNATION ->
+                target.equals(new OverrideTarget(target.scope(), row.ip(), row.port(), row.clusterName()));
+            case ADDRESS -> target.port() == row.port() && Spellings.same(target.ip(), row.ip());
+            case SERVICE -> true;
+        };
+    }
+
     private @Nullable Patch override(ServiceKey service, InstanceKey instance) {
         InstanceOverride set = local.store()
                 .state()

@@ -81,8 +81,10 @@ class NamingCommandsTest {
         side.call(override.with(Map.of("scope", "incarnation", "enabled", "true", "metadata", "{\"a\":\"b\"}")));
 
         assertThat(shell.ok("disable G1@@orders 127.61.0.2:80")).contains("override disables it");
-        shell.run("explain G1@@orders 127.61.0.2:80").is(1);
         assertThat(shell.run("disable G1@@orders 127.61.0.2:80").is(0).err()).doesNotContain("no other serving");
+        assertThat(shell.run("explain G1@@orders 127.61.0.2:80").is(1).out())
+                .containsPattern("scope incarnation has set [^.]*the metadata \\{a=b} since 20[-\\d]+T[:\\d]+Z\\.")
+                .contains("scope address has set enabled=false, weight=7.0 since 20");
         shell.run("disable G1@@orders 127.61.0.2:81").is(2);
         shell.ok("enable G1@@orders 127.61.0.2:80");
 
