@@ -1,6 +1,7 @@
 package io.registry.client.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
@@ -20,12 +21,13 @@ class FailoverTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE"})
-    void switchAndServicesMayHaveAByteOrderMark(String encoding, @TempDir Path directory) throws IOException {
+    void switchAndServicesMayHaveAByteOrderMarkAndNulls(String encoding, @TempDir Path directory) throws IOException {
         Charset charset = Charset.forName(encoding);
         Files.writeString(directory.resolve(Failover.SWITCH), "\ufeff1\r\n", charset);
         Files.writeString(
                 directory.resolve("orders"),
-                "\ufeff{\"name\":\"orders\",\"groupName\":\"G\",\"hosts\":[{\"ip\":\"127.0.0.9\",\"port\":80}]}",
+                "\ufeff{\"name\":\"orders\",\"groupName\":\"G\",\"hosts\":[{\"ip\":\"127.0.0.9\",\"port\":80,"
+                        + "\"weight\":null,\"healthy\":null,\"enabled\":null}]}",
                 charset);
 
         ClientRuntime runtime = new ClientThreads();
@@ -40,8 +42,8 @@ class FailoverTest {
 
             Await.until("the files apply", () -> !failover.all().isEmpty());
             assertThat(failover.instances(new ServiceKey("public", "G", "orders")))
-                    .extracting(Instance::ip)
-                    .containsExactly("127.0.0.9");
+                    .extracting(Instance::ip, Instance::weight, Instance::healthy, Instance::enabled)
+                    .containsExactly(tuple("127.0.0.9", 1.0, true, true));
         } finally {
             runtime.close();
         }

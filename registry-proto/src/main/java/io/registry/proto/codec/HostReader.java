@@ -170,7 +170,8 @@ final class HostReader {
     }
 
     private Instance instance(BodyParser body) throws MalformedBodyException {
-        WireInstance read = NamingBodies.instance(body);
+        // A null in a failover file must not take an instance out of traffic.
+        WireInstance read = NamingBodies.instance(body, true);
         String inCluster = read.clusterName() == null ? Instance.DEFAULT_CLUSTER : read.clusterName();
         if (!inCluster.equals(cluster)) {
             cluster = inCluster;

@@ -83,7 +83,12 @@ final class NamingBodies {
         return Collections.unmodifiableList(instances);
     }
 
+    /** Reads an instance of a request, in which Nacos takes null for 0 or false. */
     static WireInstance instance(BodyParser body) throws MalformedBodyException {
+        return instance(body, false);
+    }
+
+    static WireInstance instance(BodyParser body, boolean nullIsAbsent) throws MalformedBodyException {
         String instanceId = null;
         String ip = "";
         int port = 0;
@@ -96,6 +101,9 @@ final class NamingBodies {
         Map<String, String> metadata = Map.of();
         body.enterObject();
         for (String name = body.nextProperty(); name != null; name = body.nextProperty()) {
+            if (nullIsAbsent && body.isNull()) {
+                continue;
+            }
             switch (name) {
                 case "instanceId" -> instanceId = body.nonEmpty();
                 case "ip" -> ip = body.string();
