@@ -696,9 +696,16 @@ class ConfigCommandsTest {
         assertThat(team.ok("config pull", folder)).startsWith("1 written");
         team.ok("config diff --prune", folder);
         publish("gone", "x");
-        file(".owned", "*/*");
+        for (String hidden : List.of("OTHER/*", "*/*")) {
+            file(".owned", "G/*\n" + hidden);
+            assertThat(team.run("config diff --exit-zero", folder).is(2).err())
+                    .contains(".owned: you may not read all of " + hidden);
+            team.run("config apply --prune --yes", folder).is(2);
+        }
+        file(".owned", "G/*");
         assertThat(team.ok("config apply --prune --yes --wait", folder)).startsWith("deleted G/gone\n0 created");
 
+        Files.delete(folder.resolve(".owned"));
         file("OTHER/a", "x");
         file("BLIND/a", "x");
         for (String command : List.of("config diff --exit-zero", "config apply")) {

@@ -2,8 +2,11 @@ package io.registry.server.cli.config;
 
 import io.registry.server.auth.Glob;
 import io.registry.server.cli.shell.CommandFailure;
+import io.registry.server.core.model.config.ConfigKey;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +41,16 @@ record Ownership(List<String> owned, List<String> foreign) {
 
     boolean isDeclared() {
         return !owned.isEmpty();
+    }
+
+    /** Returns the owned patterns, each by a name that fits it but no narrower one. */
+    Map<ConfigKey, String> samples(String namespace) {
+        Map<ConfigKey, String> samples = new LinkedHashMap<>();
+        for (String pattern : owned) {
+            String[] names = pattern.replace("*", "_any_").split("/", -1);
+            samples.put(new ConfigKey(namespace, names[0], names[1]), pattern);
+        }
+        return samples;
     }
 
     boolean excludes(String name) {

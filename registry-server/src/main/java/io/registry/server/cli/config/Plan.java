@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -76,9 +77,15 @@ final class Plan {
             }
         });
         unclear.forEach(key -> listed.remove(Entry.name(key)));
-        store.read(
-                        unclear,
-                        key -> errors.put(Entry.name(key), "you may not read it (expected: the permission to read)"))
+        // A name that fits a pattern shows whether the list has all that the folder owns.
+        Map<ConfigKey, String> claimed = folder.ownership.samples(namespace);
+        claimed.keySet().stream().filter(key -> !unclear.contains(key)).forEach(unclear::add);
+        store.read(unclear, key -> {
+                    String what = claimed.containsKey(key) ? "all of " + claimed.get(key) : "it";
+                    errors.putIfAbsent(
+                            claimed.containsKey(key) ? Ownership.FILE : Entry.name(key),
+                            "you may not read " + what + " (expected: the permission to read)");
+                })
                 .forEach((key, entry) -> listed.put(Entry.name(key), entry));
         folder.drafts.forEach((name, draft) -> {
             Entry before = listed.get(name);
