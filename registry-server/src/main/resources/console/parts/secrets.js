@@ -16,6 +16,9 @@ const CLUE = new RegExp(
     /jdbc:oracle:\w{1,8}:[^\s/@]{1,200}\/(?<oracle>"[^"\r\n]{1,200}"|[^\s@]{1,200})@/.source,
     /:(?<dsn>[^\s"']{1,200})@(?=(?:tcp|unix)\()/.source,
     /(?<pem>-----BEGIN [A-Z ]{0,20}PRIVATE KEY-----)/.source,
+    // An attribute `value`, before the name in the same tag.
+    /(?<=\s)value\s{0,8}=\s{0,8}(?<early>"[^"]{1,10000}"|'[^']{1,10000}')/.source +
+      `(?=[^<>]{0,200}?\\s(?:name|key)\\s{0,8}=\\s{0,8}["'][^"'<>]{0,200}?(?:${NAME.source})(?!${HARMLESS.source}))`,
     `(?:${NAME.source})(?!${HARMLESS.source})(?:[\\w.-]|\\[\\w{0,40}\\]){0,80}`,
   ].join('|'),
   'gi',
@@ -59,8 +62,9 @@ const endOf = (sticky, text, at) => (matchAt(sticky, text, at) ? sticky.lastInde
 /** @param {string} text @param {RegExpExecArray} clue @returns {Range | undefined} */
 function secretAt(text, clue) {
   const end = clue.index + clue[0].length;
-  const {url, oracle, dsn, password = oracle ?? dsn, pem} = clue.groups ?? {};
+  const {url, oracle, dsn, password = oracle ?? dsn, pem, early} = clue.groups ?? {};
   if (url || password) return password ? [end - password.length - 1, end - 1] : undefined;
+  if (early) return [end - early.length + 1, end - 1];
   if (pem) return [end, matchAt(/-----END|$/g, text, end)?.index ?? end];
   const before = text.slice(Math.max(0, clue.index - KEY_CHARS_MAX), clue.index);
   const line = before.slice(Math.max(before.lastIndexOf('\n'), before.lastIndexOf('\r')) + 1);

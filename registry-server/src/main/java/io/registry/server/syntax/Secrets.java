@@ -29,6 +29,10 @@ public final class Secrets {
                     "jdbc:oracle:\\w{1,8}:[^\\s/@]{1,200}/(?<oracle>\"[^\"\\r\\n]{1,200}\"|[^\\s@]{1,200})@",
                     ":(?<dsn>[^\\s\"']{1,200})@(?=(?:tcp|unix)\\()",
                     "(?<pem>-----BEGIN [A-Z ]{0,20}PRIVATE KEY-----)",
+                    // An attribute value, before the name in the same tag.
+                    "(?<=\\s)value\\s{0,8}=\\s{0,8}(?<early>\"[^\"]{1,10000}+\"|'[^']{1,10000}+')"
+                            + "(?=[^<>]{0,200}?\\s(?:name|key)\\s{0,8}=\\s{0,8}[\"'][^\"'<>]{0,200}?" + NAME.pattern()
+                            + ")",
                     NAME.pattern() + "(?:[\\w.-]|\\[\\w{0,40}\\]){0,80}+"),
             Pattern.CASE_INSENSITIVE);
 
@@ -132,6 +136,9 @@ public final class Secrets {
         if (clue.group("url") != null || clue.group("oracle") != null || clue.group("dsn") != null) {
             int start = Math.max(clue.start("password"), Math.max(clue.start("oracle"), clue.start("dsn")));
             return start < 0 ? null : new Range(start, end - 1);
+        }
+        if (clue.group("early") != null) {
+            return new Range(clue.start("early") + 1, end - 1);
         }
         if (clue.group("pem") != null) {
             int last = text.indexOf("-----END", end);
