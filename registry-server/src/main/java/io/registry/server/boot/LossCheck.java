@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,13 +53,8 @@ final class LossCheck {
 
     /** Returns whether a loss is proved. It is not if a member serves, since that cluster has gone on. */
     boolean run() {
-        List<MemberResult<Finding>> results = MemberResult.all(members.membership().members().stream()
-                        .map(member -> MemberResult.of(
-                                member,
-                                members.ask(member.id(), FIND, new Query(), DEADLINE)
-                                        .orTimeout(DEADLINE.toMillis(), TimeUnit.MILLISECONDS)))
-                        .toList())
-                .join();
+        List<MemberResult<Finding>> results =
+                members.askAll(FIND, new Query(), DEADLINE).join();
         Proof first = null;
         for (MemberResult<Finding> result : results) {
             Finding finding = result.value();

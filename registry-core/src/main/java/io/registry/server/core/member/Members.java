@@ -15,6 +15,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -121,27 +122,32 @@ public final class Members implements PeerCalls.Answers {
 
     /** Calls all members within the default deadline. */
     public <Q, R> CompletableFuture<List<MemberResult<R>>> askAll(PeerCall<Q, R> call, Q request) {
-        return askAll(call, request, DEADLINE);
+        return askEach(membership.members(), member -> ask(member, call, request));
     }
 
     /**
-     * Calls all members in parallel, including this node while it is one.
+     * Calls all members in parallel, including this node while it is one. The deadline binds this node too.
      *
      * @return a result for each, ordered by id; never fails
      */
     public <Q, R> CompletableFuture<List<MemberResult<R>>> askAll(PeerCall<Q, R> call, Q request, Duration deadline) {
-        return askEach(membership.members(), call, request, deadline);
+        return askEach(membership.members(), member -> {
+            CompletableFuture<R> reply = ask(member, call, request, deadline);
+            return member.equals(membership.self())
+                    ? reply.orTimeout(deadline.toMillis(), TimeUnit.MILLISECONDS)
+                    : reply;
+        });
     }
 
     /** Like {@link #askAll}, without this node. */
     public <Q, R> CompletableFuture<List<MemberResult<R>>> askOthers(PeerCall<Q, R> call, Q request) {
-        return askEach(membership.others(), call, request, DEADLINE);
+        return askEach(membership.others(), member -> ask(member, call, request));
     }
 
-    private <Q, R> CompletableFuture<List<MemberResult<R>>> askEach(
-            List<ClusterMember> members, PeerCall<Q, R> call, Q request, Duration deadline) {
+    private static <R> CompletableFuture<List<MemberResult<R>>> askEach(
+            List<ClusterMember> members, Function<NodeId, CompletableFuture<R>> ask) {
         return MemberResult.all(members.stream()
-                .map(member -> MemberResult.of(member, ask(member.id(), call, request, deadline)))
+                .map(member -> MemberResult.of(member, ask.apply(member.id())))
                 .toList());
     }
 

@@ -2,9 +2,9 @@ package io.registry.server.core.push;
 
 import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.event.Origin;
+import io.registry.server.core.model.Agents;
 import io.registry.server.core.model.config.GrayClient;
 import io.registry.server.core.push.ListenerOutcome.Refresh;
-import java.util.regex.Pattern;
 
 /**
  * A client that listens to a configuration entry.
@@ -26,7 +26,6 @@ public record ConfigListenerView(
         String receivedMd5) {
     private static final int MD5_LENGTH = 32;
     private static final String OWN_CLIENT = "Registry-Java-Client:";
-    private static final Pattern CONFIRMS_EARLY = Pattern.compile("Nacos-Java-Client:v2\\.[0-2]\\.");
 
     /** Bounds and sanitizes the strings that the client chose. */
     public ConfigListenerView {
@@ -58,7 +57,7 @@ public record ConfigListenerView(
 
     /** Returns whether it can report a text before its listeners have run, as nacos-client 2.0 to 2.2 does. */
     public boolean confirmsEarly() {
-        return CONFIRMS_EARLY.matcher(claims.version()).lookingAt();
+        return Agents.isNacosJava(claims.version(), "2.0.0") && !Agents.isAtLeast(claims.version(), "2.3.0");
     }
 
     public Refresh refresh() {

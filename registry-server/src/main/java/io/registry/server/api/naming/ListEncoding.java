@@ -1,6 +1,7 @@
 package io.registry.server.api.naming;
 
 import io.registry.server.codec.Deflated;
+import io.registry.server.core.model.Agents;
 import io.registry.server.core.service.ServicePayload;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Response;
@@ -66,6 +67,6 @@ final class ListEncoding {
         if (!accepted.equals(HEADER_OF_SDKS)) {
             return call.acceptsGzip();
         }
-        return agent.startsWith("Nacos-Java-Client") && PushAgents.isAtLeast(PushAgents.version(agent), "1.4.0");
+        return Agents.isNacosJava(agent, "1.4.0");
     }
 }

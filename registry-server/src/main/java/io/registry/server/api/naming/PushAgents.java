@@ -1,8 +1,8 @@
 package io.registry.server.api.naming;
 
+import io.registry.server.core.model.Agents;
 import io.registry.server.core.persistent.Switches;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** Decides from the user agent whether a client accepts UDP pushes. Switches set the minimum versions. */
 final class PushAgents {
@@ -27,46 +27,9 @@ final class PushAgents {
         for (Kind kind : KINDS) {
             if (agent.startsWith(kind.prefix())) {
                 String least = switches.value(kind.switchEntry());
-                return isAtLeast(version(agent), least == null ? kind.leastVersion() : least);
+                return Agents.isAtLeast(agent, least == null ? kind.leastVersion() : least);
             }
         }
         return false;
-    }
-
-    static @Nullable String version(String agent) {
-        int mark = agent.indexOf(":v");
-        return mark < 0 ? null : agent.substring(mark + 2);
-    }
-
-    static boolean isAtLeast(@Nullable String version, String least) {
-        if (version == null || version.isEmpty() || !Character.isDigit(version.charAt(0))) {
-            return false;
-        }
-        int at = 0;
-        int atLeast = 0;
-        for (int part = 0; part < 3; part++) {
-            int have = number(version, at);
-            int want = number(least, atLeast);
-            if (have != want) {
-                return have > want;
-            }
-            at = next(version, at);
-            atLeast = next(least, atLeast);
-        }
-        return true;
-    }
-
-    /** Parses up to nine digits; returns 0 if there are none. */
-    private static int number(String text, int from) {
-        int number = 0;
-        for (int i = from; i < text.length() && i < from + 9 && Character.isDigit(text.charAt(i)); i++) {
-            number = number * 10 + Character.digit(text.charAt(i), 10);
-        }
-        return number;
-    }
-
-    private static int next(String text, int from) {
-        int dot = text.indexOf('.', from);
-        return dot < 0 ? text.length() : dot + 1;
     }
 }

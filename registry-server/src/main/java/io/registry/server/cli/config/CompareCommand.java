@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
@@ -42,11 +41,8 @@ public final class CompareCommand implements Subcommand {
     @Parameters(index = "2", arity = "0..1", paramLabel = "PATTERN", description = ListCommand.PATTERN)
     private String pattern = "";
 
-    @Option(
-            names = {"-g", "--group"},
-            paramLabel = "GROUP",
-            description = "Only this group.")
-    private String group = "";
+    @Mixin
+    private ConfigCommand.OnlyGroup group = new ConfigCommand.OnlyGroup();
 
     @Mixin
     private ShowSecrets secrets = new ShowSecrets();
@@ -65,7 +61,8 @@ public final class CompareCommand implements Subcommand {
             throw new UsageError("OTHER: " + there + " (expected: another namespace)");
         }
         Call call = Call.get(ConfigClient.V3 + "/compare/keys")
-                .with(Map.of("namespaceId", here, "otherNamespaceId", there, "groupName", group, "dataId", pattern))
+                .with(Map.of(
+                        "namespaceId", here, "otherNamespaceId", there, "groupName", group.name, "dataId", pattern))
                 .with("generated", false)
                 .with("consistent", true)
                 .with("showSecrets", secrets.areShown());

@@ -29,6 +29,14 @@ abstract class ConfigCommand implements Subcommand {
         String text = "";
     }
 
+    static final class OnlyGroup {
+        @Option(
+                names = {"-g", "--group"},
+                paramLabel = "GROUP",
+                description = "Only this group.")
+        String name = "";
+    }
+
     static final class FolderGroup {
         @Option(
                 names = {"-g", "--group"},

@@ -36,11 +36,8 @@ public final class GrepCommand implements Subcommand {
             description = "Default: all, whatever the context or a variable names.")
     private String namespace = "*";
 
-    @Option(
-            names = {"-g", "--group"},
-            paramLabel = "GROUP",
-            description = "Only this group.")
-    private String group = "";
+    @Mixin
+    private ConfigCommand.OnlyGroup group = new ConfigCommand.OnlyGroup();
 
     @Mixin
     private ShowSecrets secrets = new ShowSecrets();
@@ -58,7 +55,7 @@ public final class GrepCommand implements Subcommand {
         Call call = Call.get(ConfigClient.V3 + "/grep")
                 .with("text", text)
                 .with("namespaceId", namespace)
-                .with("groupName", group)
+                .with("groupName", group.name)
                 .with("showSecrets", secrets.areShown());
         ArrayNode json = JsonNodeFactory.instance.arrayNode();
         Progress progress = new Progress(terminal, "searching");

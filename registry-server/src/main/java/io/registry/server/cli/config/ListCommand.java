@@ -28,11 +28,8 @@ public final class ListCommand extends ConfigCommand {
     @Parameters(arity = "0..1", paramLabel = "PATTERN", description = PATTERN)
     private String pattern = "";
 
-    @Option(
-            names = {"-g", "--group"},
-            paramLabel = "GROUP",
-            description = "Only this group.")
-    private String group = "";
+    @Mixin
+    private OnlyGroup group = new OnlyGroup();
 
     @Option(names = "--no-listeners", description = "Only those to which no client listens now, on any member.")
     private boolean unlistened;
@@ -43,7 +40,7 @@ public final class ListCommand extends ConfigCommand {
     @Override
     public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
         ConfigClient client = store(terminal).client();
-        Call call = client.listing(namespace.get(terminal)).with(Map.of("dataId", pattern, "groupName", group));
+        Call call = client.listing(namespace.get(terminal)).with(Map.of("dataId", pattern, "groupName", group.name));
         List<JsonNode> rows = new ArrayList<>();
         if (unlistened) {
             Call scan = Call.get(ConfigClient.V3 + "/unlistened").with(call.params());

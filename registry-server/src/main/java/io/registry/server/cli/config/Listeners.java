@@ -1,5 +1,6 @@
 package io.registry.server.cli.config;
 
+import com.google.common.collect.Lists;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.GrayRule;
 import io.registry.server.core.push.ListenerState;
@@ -81,9 +82,11 @@ record Listeners(
     static Map<ConfigKey, Listeners> of(EntryStore store, String namespace, List<ConfigKey> keys, boolean failing)
             throws RemoteException, InterruptedException {
         Map<ConfigKey, Listeners> found = new LinkedHashMap<>();
-        for (int from = 0; from < keys.size() || from == 0 && failing; from += EntryName.COUNT_MAX) {
-            List<ConfigKey> some = keys.subList(from, Math.min(keys.size(), from + EntryName.COUNT_MAX));
-            Call call = EntryStore.naming("/listeners/batch", namespace, some).with("failing", failing && from == 0);
+        boolean others = failing;
+        for (List<ConfigKey> some :
+                keys.isEmpty() && failing ? List.of(keys) : Lists.partition(keys, EntryName.COUNT_MAX)) {
+            Call call = EntryStore.naming("/listeners/batch", namespace, some).with("failing", others);
+            others = false;
             JsonNode answer = EntryStore.retrying(() -> store.server().envelope(call));
             answer.path("data").forEach(data -> found.put(new Entry(data).key(namespace), parse(answer, data, "")));
         }
