@@ -622,10 +622,13 @@ class ConfigCommandsTest {
         assertThat(shell.run(rewind + " -n nobody-made-it").is(2).err()).contains("nobody has created");
         assertThat(shell.ok("config get G/a")).isEqualTo("size: 2\n");
 
-        assertThat(json(shell.ok(rewind + " --yes --wait --json")).findValuesAsString("action"))
-                .containsExactly("change", "delete");
+        var done = json(shell.ok(rewind + " --yes --wait --json"));
+        assertThat(done.findValuesAsString("action")).containsExactly("change", "delete");
         assertThat(shell.ok("config get G/a")).isEqualTo("size: 1\n");
         assertThat(shell.ok(rewind)).startsWith("unchanged");
+
+        shell.ok(done.path("undo").asString().substring("registry ".length()));
+        assertThat(shell.ok("config get G/a") + shell.ok("config get G/new")).isEqualTo("size: 2\nsize: 2\n");
     }
 
     /** The limits are those of a cluster that is not finalized, and of a plan with too many bytes. */

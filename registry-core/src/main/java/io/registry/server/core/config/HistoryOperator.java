@@ -17,6 +17,7 @@ import io.registry.server.core.model.config.WriteContext;
 import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.ConfigCommand;
 import io.registry.server.core.persistent.ConfigStep;
+import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.core.persistent.PersistentStore;
@@ -293,7 +294,7 @@ public final class HistoryOperator {
      * @return the plan that was carried out; fails with {@code ILLEGAL_STATE} if the plan has another token, or is
      *     incomplete without {@code evenIfIncomplete}
      */
-    public CompletionStage<Rewind> rewind(
+    public CompletionStage<Rewound> rewind(
             Origin origin, String namespace, long atMillis, @Nullable String token, boolean evenIfIncomplete) {
         ConfigNames.namespace(namespace);
         return rewind(origin, REWIND_ATTEMPTS, context -> {
@@ -316,16 +317,20 @@ public final class HistoryOperator {
         });
     }
 
-    private CompletionStage<Rewind> rewind(Origin origin, int attempts, Function<WriteContext, Rewind> planner) {
+    /** {@code changeSetId} is null if nothing has changed, or before the upgrade from 1.7.0 is finalized. */
+    public record Rewound(Rewind plan, @Nullable String changeSetId) {}
+
+    private CompletionStage<Rewound> rewind(Origin origin, int attempts, Function<WriteContext, Rewind> planner) {
         return log.whenCurrent(() -> {
             WriteContext context = context(origin);
             Rewind plan = planner.apply(context);
             if (plan.steps().isEmpty()) {
-                return CompletableFuture.completedFuture(plan);
+                return CompletableFuture.completedFuture(new Rewound(plan, null));
             }
+            String id = log.featureLevel() >= FeatureLevel.VERSION_2_0 ? ChangeSetMark.idOf(context.writeId()) : null;
             return log.propose(command(plan, context)).thenCompose(result -> {
                 if (result == CommandResult.DONE) {
-                    return CompletableFuture.completedFuture(plan);
+                    return CompletableFuture.completedFuture(new Rewound(plan, id));
                 }
                 if (attempts == 1) {
                     throw Fault.NAMESPACE_CHANGED.error(

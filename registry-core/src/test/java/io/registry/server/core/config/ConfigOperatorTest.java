@@ -220,6 +220,7 @@ class ConfigOperatorTest {
                 .hasMessageContaining("token: old");
         assertThat(await(history.rewind(
                                 ALICE, "", before, history.preview("", before).token(), true))
+                        .plan()
                         .steps())
                 .extracting(Rewind.Step::action)
                 .containsExactly(Rewind.Action.DELETE);

@@ -1,5 +1,6 @@
 package io.registry.server.api.config;
 
+import io.registry.server.core.config.HistoryOperator;
 import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param deletionsKnown false if an entry of that time may have been deleted without a trace
  * @param unknownCount the entries whose state at that time is no longer known; they stay as they are
  * @param grayCount the gray releases that stay in force; left out if there are none
+ * @param changeSetId only after a rewind that has changed something: the id with which it is undone
  * @param warning only after a rewind: why an application may keep its values
  * @param entries only in a preview; the unknown ones come first
  */
@@ -34,6 +36,7 @@ record RewindReport(
         long deleteCount,
         long unknownCount,
         @Nullable Long grayCount,
+        @Nullable String changeSetId,
         @Nullable String warning,
         @Nullable String fault,
         @Nullable Page<RewindEntry> entries) {
@@ -76,15 +79,19 @@ record RewindReport(
                         plan.incomplete().stream().map(RewindEntry::unknown),
                         plan.steps().stream().map(RewindEntry::of))
                 .toList();
-        return of(plan, grayCount, null, PageBody.rows(paging.of(rows), row -> row));
+        return of(plan, grayCount, null, null, PageBody.rows(paging.of(rows), row -> row));
     }
 
-    static RewindReport done(Rewind plan, long grayCount, Fault.@Nullable Note warning) {
-        return of(plan, grayCount, warning, null);
+    static RewindReport done(HistoryOperator.Rewound done, long grayCount, Fault.@Nullable Note warning) {
+        return of(done.plan(), grayCount, done.changeSetId(), warning, null);
     }
 
     private static RewindReport of(
-            Rewind plan, long grayCount, Fault.@Nullable Note warning, @Nullable Page<RewindEntry> entries) {
+            Rewind plan,
+            long grayCount,
+            @Nullable String changeSetId,
+            Fault.@Nullable Note warning,
+            @Nullable Page<RewindEntry> entries) {
         return new RewindReport(
                 plan.namespace(),
                 plan.atMillis(),
@@ -96,6 +103,7 @@ record RewindReport(
                 count(plan, Rewind.Action.DELETE),
                 plan.incomplete().size(),
                 grayCount == 0 ? null : grayCount,
+                changeSetId,
                 warning == null ? null : warning.text(),
                 warning == null ? null : warning.fault(),
                 entries);

@@ -193,13 +193,13 @@ final class RollbackRoutes {
                         .toList(),
                 Fault.CANNOT_HEAL_REWIND.note(
                         "a rewind does not heal; for such a client, roll its entry back to the same version"));
-        CompletionStage<Rewind> write =
+        CompletionStage<HistoryOperator.Rewound> write =
                 history.rewind(call.origin(), namespace, at, params.get(TOKEN), params.get(EVEN_IF_INCOMPLETE));
         CompletionStage<RewindReport> report = WriteOutcomes.audited(
                         write, "namespaceId=" + namespace + " atMillis=" + at, auditor)
-                .thenApply(plan -> {
-                    plan.steps().forEach(step -> auditor.accept(detail(step)));
-                    return RewindReport.done(plan, history.grayReleasesAfter(plan), warning);
+                .thenApply(done -> {
+                    done.plan().steps().forEach(step -> auditor.accept(detail(step)));
+                    return RewindReport.done(done, history.grayReleasesAfter(done.plan()), warning);
                 });
         return RecordJson.success(call.await(report));
     }

@@ -8,6 +8,7 @@ import io.registry.server.cli.shell.Table;
 import io.registry.server.cli.shell.Terminal;
 import io.registry.server.cli.shell.UsageError;
 import io.registry.server.codec.UntrustedText;
+import io.registry.server.core.config.ChangeSet;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.remote.Call;
 import io.registry.server.remote.Entry;
@@ -95,7 +96,13 @@ public final class RewindCommand extends ConfigCommand {
                     .map(step -> new ListenerWatch(
                             store, step.key(within), null, now -> step.md5().equals(now == null ? "" : now.md5())))
                     .toList());
-            rewind(store, Call.of("POST", PATH).with(params).with("token", Json.text(plan, "token")));
+            JsonNode done = rewind(store, Call.of("POST", PATH).with(params).with("token", Json.text(plan, "token")));
+            if (done.has("changeSetId") && steps.size() <= ChangeSet.ENTRIES_MAX) {
+                String undo = server.command(terminal, namespace, "config", "undo", Json.text(done, "changeSetId"));
+                terminal.note("to undo the change: " + undo);
+                plan.put("undo", undo);
+                wait.goBackWith(undo);
+            }
         }
         if (plan.has("grayCount")) {
             terminal.note("gray releases that stay in force: " + plan.path("grayCount"));
@@ -151,9 +158,11 @@ public final class RewindCommand extends ConfigCommand {
         }
     }
 
-    private void rewind(EntryStore store, Call call) throws CommandFailure, InterruptedException {
+    private JsonNode rewind(EntryStore store, Call call) throws CommandFailure, InterruptedException {
         try {
-            store.report("", store.server().call(call.with("evenIfIncomplete", evenIfIncomplete)));
+            JsonNode done = store.server().call(call.with("evenIfIncomplete", evenIfIncomplete));
+            store.report("", done);
+            return done;
         } catch (RemoteException e) {
             throw new CommandFailure(CommandFailure.ofCall(e)
                     + (e.isInDoubt() ? "; the change may have been made, which --dry-run shows" : NOTHING));
