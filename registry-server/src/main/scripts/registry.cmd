@@ -35,11 +35,13 @@ if "%FIRST%"=="--debug" goto server
 if "%FIRST%"=="--trace" goto server
 if "%FIRST:~0,2%"=="--" if not "%FIRST:.=%"=="%FIRST%" goto server
 
-rem A command stays in the caller's directory, and ends before the optimizing compiler pays off.
-set "OPTIONS=%OPTIONS% -XX:TieredStopAtLevel=1"
-rem Its standard output holds only its result.
-set "TO_STDERR=-Xlog:all=off:stdout -XX:+DisplayVMOutputToStderr"
-set "OPTIONS=%OPTIONS% -Xlog:all=warning:stderr"
+rem A command stays in the caller's directory, and ends before the optimizing compiler pays off. One for a backup needs it.
+set "BRIEF=true"
+for %%c in (backup verify-backup restore) do if "%FIRST%"=="%%c" set "BRIEF="
+if defined BRIEF set "OPTIONS=%OPTIONS% -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=5"
+rem Its standard output holds only its result. OpenJ9 would print a line for these options.
+if not defined OPENJ9 set "TO_STDERR=-Xlog:all=off:stdout -XX:+DisplayVMOutputToStderr"
+if not defined OPENJ9 set "OPTIONS=%OPTIONS% -Xlog:all=warning:stderr"
 rem It must not start the server's agents.
 for %%v in (JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS JAVA_OPTS) do if defined %%v call :ignore_server_options %%v
 goto run
@@ -106,7 +108,7 @@ exit /b
 call set "KEPT=%%KEPT:%1=-Dignored%1%%"
 exit /b
 
-rem Sets VERSION, and SERVER_VM if the JVM has the optimizing compiler. An agent must not take this JVM for a server.
+rem Sets VERSION, OPENJ9, and SERVER_VM if the JVM has the optimizing compiler. An agent must not take this JVM for a server.
 :ask_java
 setlocal
 set "JAVA_TOOL_OPTIONS="
@@ -114,11 +116,13 @@ set "JDK_JAVA_OPTIONS="
 set "_JAVA_OPTIONS="
 set "VERSION="
 set "SERVER_VM="
+set "OPENJ9="
 for /f "tokens=1-4" %%a in ('call "%JAVA%" -version 2^>^&1') do (
     if "%%b"=="version" set "VERSION=%%~c"
+    if "%%b"=="OpenJ9" set "OPENJ9=true"
     if "%%b"=="Server" set "SERVER_VM=true"
     if "%%c"=="Server" set "SERVER_VM=true"
     if "%%d"=="Server" set "SERVER_VM=true"
 )
-endlocal & set "VERSION=%VERSION%" & set "SERVER_VM=%SERVER_VM%"
+endlocal & set "VERSION=%VERSION%" & set "SERVER_VM=%SERVER_VM%" & set "OPENJ9=%OPENJ9%"
 exit /b

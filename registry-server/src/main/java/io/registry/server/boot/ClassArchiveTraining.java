@@ -1,20 +1,11 @@
 package io.registry.server.boot;
 
-import io.registry.api.text.Hosts;
-import io.registry.server.cli.Commands;
-import io.registry.server.cli.shell.ServerOptions;
-import io.registry.server.cli.shell.Terminal;
 import io.registry.server.grpc.SdkTraining;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -61,20 +52,6 @@ final class ClassArchiveTraining {
             }
         }
         SdkTraining.play(address, sdkPort);
-        command("config", "put", "rehearsal.yaml", "--text=a: 1");
-        command("config", "get", "rehearsal.yaml");
-        command("config", "list");
-    }
-
-    /** The commands start from the same archive. */
-    private void command(String... args) throws IOException {
-        String host = address.getHostAddress();
-        Map<String, String> environment = Map.of(ServerOptions.SERVER, Hosts.bracketed(host) + ":" + httpPort);
-        ByteArrayOutputStream printed = new ByteArrayOutputStream();
-        PrintStream out = new PrintStream(printed, true, StandardCharsets.UTF_8);
-        if (Commands.run(args, new Terminal(InputStream.nullInputStream(), out, out, environment, Set.of())) != 0) {
-            throw new IOException(printed.toString(StandardCharsets.UTF_8));
-        }
     }
 
     private void call(String call) throws IOException {

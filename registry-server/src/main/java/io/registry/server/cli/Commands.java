@@ -272,6 +272,8 @@ public final class Commands {
     /** Runs a command, and ends the process. */
     public static void runAndExit(String[] args) {
         System.setProperty("picocli.converters.excludes", "java.sql.*,java.time.*");
+        // It would search all jars for Groovy.
+        System.setProperty("picocli.disable.closures", "true");
         int code = run(args, Terminal.ofProcess());
         // The JVM would wait 300 ms for the selector thread of the HTTP client, which Java 17 cannot close.
         Thread.currentThread().getThreadGroup().interrupt();

@@ -245,6 +245,17 @@ class ReleaseArchiveIT {
                         "/systemd/");
     }
 
+    /** The script tells jars apart by their last 2 MB. */
+    @Test
+    void theDirectoryOfTheJarIsShortEnoughForTheScript() throws IOException {
+        try (ZipFile jar = new ZipFile(unpacked("registry-server.jar").toFile())) {
+            assertThat(jar.stream()
+                            .mapToInt(entry -> 100 + entry.getName().length())
+                            .sum())
+                    .isLessThan(2_000_000);
+        }
+    }
+
     @Test
     void versionOptionPrintsThePomVersion() throws Exception {
         assertThat(run(unpacked("bin/registry").toString(), "--version").lines())

@@ -2,8 +2,10 @@ package io.registry.server.boot;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.registry.server.testkit.Await;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -37,13 +39,18 @@ class StartScriptTest {
             picked=$JAVA_TOOL_OPTIONS$JDK_JAVA_OPTIONS$_JAVA_OPTIONS
             [ -z "$picked" ] || echo "Picked up $picked" >&2
             case "$*" in
-                -version) printf 'openjdk version "%s"\\n%s\\n' "${JVM_VERSION-17.0.15}" "$JVM_NAME" >&2 ;;
+                -version) echo >>"${0%/bin/java}/asked"
+                    printf 'openjdk version "%s"\\n%s\\n' "${JVM_VERSION-17.0.15}" "$JVM_NAME" >&2 ;;
                 *jarmode=tools*) : >registry-server.jar ;;
                 *ArchiveClassesAtExit*)
                     { env; echo "priority $(nice)"; } >>"${0%/bin/java}/training"
                     [ -z "$TRAINING_FAILS" ] || { echo "$TRAINING_FAILS"; exit 1; }
                     [ -z "$TRAINING_HANGS" ] || { echo $$ >"$TRAINING_HANGS"; exec /bin/sleep 300; }
                     : >../making/classes.aot ;;
+                *DumpLoadedClassList*)
+                    echo "priority $(nice)" >>"${0%/bin/java}/commands"
+                    [ -z "$TRAINING_FAILS" ] || { echo "$TRAINING_FAILS"; exit 1; } ;;
+                *Xshare:dump*) : >../making/classes.aot ;;
                 *) pwd -P; echo "$*"; env | grep ^REGISTRY_; exec cat ;;
             esac
             """;
@@ -87,6 +94,7 @@ class StartScriptTest {
         caller = Files.createDirectory(directory.resolve("caller"));
         script = Files.copy(Path.of("src/main/scripts/registry"), bin.resolve("registry"));
         variables.put("JAVA_HOME", directory.resolve("jdk").toString());
+        variables.put("HOME", caller.toString());
         Files.writeString(installed.resolve("registry-server.jar"), "a jar");
         provide("java", JAVA);
     }
@@ -113,9 +121,9 @@ class StartScriptTest {
         serve("second");
 
         Await.until(
-                "commands use the archive",
+                "the archive is made",
                 WAIT_MAX,
-                () -> run("status").arguments().contains(FROM_ARCHIVE));
+                () -> Stream.of(bin.toFile().listFiles()).anyMatch(each -> new File(each, "classes.aot").exists()));
         assertThat(directory.resolve("first.out")).content().doesNotContain(FROM_ARCHIVE);
         String lowest = new String(
                         new ProcessBuilder("nice", "-n", "19", "nice")
@@ -186,7 +194,7 @@ class StartScriptTest {
     }
 
     @Test
-    void aRehearsalMakesTheClassArchiveBeforeItRuns() throws Exception {
+    void aRehearsalMakesBothClassArchivesBeforeItRuns() throws Exception {
         Run first = run(REHEARSAL);
         Run second = run(REHEARSAL);
 
@@ -194,8 +202,8 @@ class StartScriptTest {
         assertThat(first.arguments()).contains(FROM_ARCHIVE + cache(bin));
         assertThat(second.err()).isEmpty();
         assertThat(second.arguments()).isEqualTo(first.arguments());
-        assertThat(bin.toFile().list())
-                .containsExactlyInAnyOrder("registry", cache(bin).getFileName().toString());
+        assertThat(run("status").arguments()).contains(FROM_ARCHIVE + bin + "/commands-");
+        assertThat(bin.toFile().list()).hasSize(3);
     }
 
     @ParameterizedTest
@@ -417,7 +425,7 @@ class StartScriptTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"--help", "-?", "--version", "status", "backup", "help", "-n dev services", "--json status"})
-    void aCommandStaysInTheCallersDirectoryAndMakesNoClassArchive(String command) throws Exception {
+    void aCommandStaysInTheCallersDirectory(String command) throws Exception {
         Files.createDirectory(installed.resolve("config"));
 
         Run run = run(command.split(" ", -1));
@@ -425,7 +433,99 @@ class StartScriptTest {
         assertThat(run.directory()).isEqualTo(caller);
         assertThat(run.arguments()).endsWith(" " + command);
         assertThat(run.err()).isEmpty();
+    }
+
+    @Test
+    void ofTwoFirstCommandsOneMakesTheArchiveWhichFitsOnlyThatJarAndJvm() throws Exception {
+        Path release = Files.writeString(directory.resolve("jdk/release"), "JAVA_VERSION=17.0.15");
+        List<Process> first = List.of(start("first", "status"), start("second", "status"));
+        for (Process each : first) {
+            each.getOutputStream().close();
+            each.waitFor();
+        }
+        awaitEndOfScript();
+        Files.delete(directory.resolve("jdk/asked"));
+
+        assertThat(run("status").arguments()).contains(FROM_ARCHIVE + bin + "/commands-");
+        assertThat(directory.resolve("jdk/asked")).doesNotExist();
+        assertThat(Files.readAllLines(directory.resolve("jdk/commands"))).hasSize(1);
+        assertThat(List.of("first.err", "second.err"))
+                .allSatisfy(name -> assertThat(directory.resolve(name)).isEmptyFile());
+
+        Files.writeString(release, "JAVA_VERSION=17.0.16");
+        assertThat(run("status").arguments()).doesNotContain(FROM_ARCHIVE);
+        awaitEndOfScript();
+        Files.writeString(installed.resolve("registry-server.jar"), "b jar");
+        assertThat(run("status").arguments()).doesNotContain(FROM_ARCHIVE);
+    }
+
+    @Test
+    void aCommandKeepsAPrivateArchiveIfTheInstallationIsNotItsOwn() throws Exception {
+        giveAway(bin);
+        try {
+            run("status");
+            awaitEndOfScript();
+
+            Path caches = caller.resolve(".cache/registry");
+            assertThat(run("status").arguments()).contains(FROM_ARCHIVE + caches + "/commands-");
+            assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(caches)))
+                    .isEqualTo("rwx------");
+            assertThat(bin.toFile().list()).containsExactly("registry");
+            if (isRoot()) {
+                giveAway(caches.toFile().listFiles()[0].toPath());
+                assertThat(run("status").arguments()).doesNotContain(FROM_ARCHIVE);
+            }
+        } finally {
+            bin.toFile().setWritable(true);
+        }
+    }
+
+    @Test
+    void aFailedTrainingOfCommandsPrintsNothingAndIsNotRepeatedAtOnce() throws Exception {
+        variables.put("TRAINING_FAILS", "no space left");
+
+        for (int i = 0; i < 2; i++) {
+            Run run = run("status");
+            awaitEndOfScript();
+            assertThat(run.arguments()).doesNotContain(FROM_ARCHIVE);
+            assertThat(directory.resolve("run.err")).isEmptyFile();
+        }
+
+        assertThat(Files.readAllLines(directory.resolve("jdk/commands"))).hasSize(1);
+        assertThat(bin.resolve("class-archive.log")).hasContent("no space left");
+    }
+
+    @Test
+    void theTrainingOfCommandsSucceeds() {
+        assertThatCode(() -> CommandTraining.run(directory)).doesNotThrowAnyException();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"status, true", "backup -, false", "--json verify-backup file, false", "restore file, false"})
+    void onlyACommandForABackupGetsTheOptimizingCompiler(String command, boolean brief) {
+        assertThat(run(command.split(" ", -1)).arguments().contains("-XX:TieredStopAtLevel=1"))
+                .isEqualTo(brief);
+    }
+
+    @Test
+    void openJ9GetsNeitherOptionsForTheLogNorAnArchive() {
+        variables.put("JVM_NAME", "Eclipse OpenJ9 VM 17.0.15.0");
+
+        assertThat(run("status").arguments()).doesNotContain("-Xlog");
+        awaitEndOfScript();
         assertThat(bin.toFile().list()).containsExactly("registry");
+    }
+
+    private static boolean isRoot() {
+        return "root".equals(System.getProperty("user.name"));
+    }
+
+    private static void giveAway(Path path) throws IOException {
+        if (isRoot()) {
+            Files.setAttribute(path, "unix:uid", 65_534);
+        } else {
+            path.toFile().setWritable(false);
+        }
     }
 
     private void provide(String program, String text) throws IOException {
@@ -470,7 +570,7 @@ class StartScriptTest {
                 .directory(caller.toFile())
                 .redirectOutput(out.toFile())
                 .redirectError(err.toFile());
-        builder.environment().keySet().removeIf(key -> key.matches("REGISTRY_.*|.*JAVA.*_OPTIONS"));
+        builder.environment().keySet().removeIf(key -> key.matches("REGISTRY_.*|XDG_.*|.*JAVA.*_OPTIONS"));
         builder.environment().putAll(variables);
         Process process = builder.start();
         started.add(process);

@@ -30,7 +30,7 @@ class WindowsScriptTest {
 
         assertThat(ofShell).contains("-XX:+ExitOnOutOfMemoryError", "from 25: -XX:+UseCompactObjectHeaders");
         // The last ones are for commands, to which the shell's script adds them elsewhere.
-        assertThat(ofCmd).endsWith("-XX:TieredStopAtLevel=1", "-Xlog:all=warning:stderr");
+        assertThat(ofCmd).endsWith("-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=5", "-Xlog:all=warning:stderr");
         assertThat(ofCmd.subList(0, ofCmd.size() - 2)).isEqualTo(ofShell);
     }
 

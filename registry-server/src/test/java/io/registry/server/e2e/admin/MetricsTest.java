@@ -69,8 +69,8 @@ class MetricsTest {
 
     @Test
     void aWriteAboveALimitOrWithAFailedConditionCountsAsFailed() {
-        try (TestServer server = TestServer.start(
-                "--registry.limits.configuration-entries=1", "--registry.limits.configuration-size=1KB")) {
+        try (TestServer server =
+                TestServer.start("--registry.limits.configuration-entries=1", "--registry.limits.configuration=1KB")) {
             Http http = server.http();
             String path = "/v1/cs/configs";
             http.post(path, "group", "G", "dataId", "a", "content", "1").ok();
