@@ -246,7 +246,7 @@ class NeighboursIT {
         int staying = providers.size();
         for (int i = 0; i < 300; i++) {
             SdkConnection application =
-                    SdkConnection.register(all.get(i % 2).member.port());
+                    SdkConnection.register(cluster.node(i % 3).port());
             providers.add(application);
             for (int service = 0; service < 4; service++) {
                 send(application, token, BATCH, batch("leaving" + i + "-" + service, 20_000, 50, ""));
