@@ -239,4 +239,6 @@ export default {
   'error-parameter.warmUpSeconds': 'time to warm up',
   'error.bad-text': 'The text has an incomplete Unicode character.',
   'error.too-many-rollbacks': 'Too many other rollbacks were waiting.',
+  'error-parameter.type': 'type',
+  'error.slow-disk': 'The change was not confirmed in time, because the disk of a member is too slow. {detail}',
 };

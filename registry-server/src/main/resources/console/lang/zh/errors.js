@@ -218,4 +218,6 @@ export default {
   'error-parameter.warmUpSeconds': '预热时间',
   'error.bad-text': '内容中含有不完整的 Unicode 字符。',
   'error.too-many-rollbacks': '当时等待中的回滚过多。',
+  'error-parameter.type': '类型',
+  'error.slow-disk': '某个节点的磁盘过慢，变更未能及时确认。{detail}',
 };

@@ -13,7 +13,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -25,6 +27,17 @@ class ConsoleTextsTest {
     private static final Path LANGUAGES = Path.of("src/main/resources/console/lang");
 
     private static final Pattern TEXT = Pattern.compile("(?m)^  (?:'([^']+)'|(\\w+)):\\s+(['\"].*),$");
+    private static final List<String> BEHIND_ROUTES = Stream.concat(
+                    Stream.of("api", "archive", "audit", "auth", "console", "http", "raft", "syntax", "traffic")
+                            .map(name -> "src/main/java/io/registry/server/" + name),
+                    Stream.of("../registry-core/src/main/java"))
+            .toList();
+
+    /** The codes that say too little for a sentence, and the start of the message. */
+    private static final Pattern KINDLESS = Pattern.compile("new RegistryException\\(\\s*ErrorCode\\."
+            + "(\\w+_PARAMETER|NOT_FOUND|ILLEGAL_STATE|OVER_LIMIT|FORBIDDEN|NAMESPACE_IN_USE),(?:[^;\"]*\"([^\"]*))?");
+
+    private static final Pattern TYPE = Pattern.compile("(?m)^(?:\\w+ )*(?:class|record|enum|interface) (\\w+)");
     private static final Pattern PLACEHOLDER = Pattern.compile("\\{(\\w+)}");
 
     @Test
@@ -53,6 +66,34 @@ class ConsoleTextsTest {
                     .filteredOn(name -> !name.equals("detail"))
                     .containsExactlyInAnyOrderElementsOf(fault.names());
         }
+    }
+
+    /** The console shows these as a general sentence, with the message as a detail. Give a kind to any that users meet. */
+    @Test
+    void theErrorsWithoutAKindAreListed() throws IOException {
+        Set<String> found = new TreeSet<>();
+        for (String behindRoutes : BEHIND_ROUTES) {
+            for (String source : sources(Path.of(behindRoutes))) {
+                String type = TYPE.matcher(source)
+                        .results()
+                        .map(each -> each.group(1))
+                        .findFirst()
+                        .orElse("");
+                KINDLESS.matcher(source)
+                        .results()
+                        .forEach(each -> found.add(
+                                (type + " " + each.group(1) + " " + Objects.requireNonNullElse(each.group(2), ""))
+                                        .strip()));
+            }
+        }
+        Path file = Path.of("src/test/resources/errors-without-kind.txt");
+        if (Boolean.getBoolean(REWRITE)) {
+            Files.write(file, found);
+        }
+
+        assertThat(found)
+                .as("give them a Fault, or list them with -D%s", REWRITE)
+                .hasSameElementsAs(Files.readAllLines(file));
     }
 
     @Test

@@ -32,6 +32,24 @@ class SyntaxTest {
         return error == null ? "valid" : error.line() + ":" + error.column() + " " + error.message();
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            YAML | a: 1⏎a: 2        | duplicate-key
+            YAML | a:⏎\tb: 1        | yaml-tab
+            YAML | a: @b@           | yaml-quotes
+            YAML | a: 1⏎b: "x⏎c: 2  | yaml-open-quote?line=2
+            YAML | a: 1⏎b⏎c: 2      | yaml-colon?line=2
+            YAML | a: 1⏎  b: 2      | yaml-indentation
+            YAML | a:⏎  b: 1⏎ c: 2  | yaml-indentation
+            YAML | a: [1            | bad-syntax
+            JSON | [1               | ends-early
+            """)
+    void namesTheKindOfAUsualMistake(Syntax syntax, String text, String fault) {
+        assertThat(syntax.check(text.replace('⏎', '\n'), () -> 0).error())
+                .extracting(SyntaxError::fault)
+                .isEqualTo(fault);
+    }
+
     private static String repeat(int count, IntFunction<String> part) {
         return IntStream.range(0, count).mapToObj(part).collect(Collectors.joining());
     }

@@ -7,6 +7,7 @@ import io.registry.api.model.Instance;
 import io.registry.api.model.InstanceKey;
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.port.DistroClock;
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.naming.InstanceOverride;
 import io.registry.server.core.model.naming.InstancePatch;
 import io.registry.server.core.model.naming.OverrideTarget;
@@ -251,8 +252,11 @@ public final class OverrideOperator {
             long length =
                     Names.metadataLength(stored.merged(metadata, false, now).metadata());
             if (length > limits.metadata()) {
-                throw invalid("metadata set for " + place.target() + ", with these: " + length
-                        + " characters (expected: at most " + limits.metadata() + ")");
+                throw Fault.TOO_LONG.invalid(
+                        "metadata set for " + place.target() + ", with these: " + length
+                                + " characters (expected: at most " + limits.metadata() + ")",
+                        "metadata",
+                        limits.metadata());
             }
             long others = reserved.getOrDefault(place, own) - own;
             if (length + others > limits.metadata()) {

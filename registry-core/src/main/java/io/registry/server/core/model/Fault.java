@@ -165,7 +165,8 @@ public enum Fault {
     FALSE_SPACE("code"),
     LOOKALIKE("character", "code"),
     BAD_TEXT,
-    TOO_MANY_ROLLBACKS;
+    TOO_MANY_ROLLBACKS,
+    SLOW_DISK;
 
     /** Proxies allow a few kilobytes for all headers, and a character may take nine bytes. */
     private static final int VALUE_MAX = 160;

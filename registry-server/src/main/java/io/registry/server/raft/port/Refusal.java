@@ -81,7 +81,7 @@ public final class Refusal {
 
     /** The request timed out because of a disk. It has the code of any other timeout, after which clients try again. */
     public static RegistryException slowDisk(String description, boolean mayCommit) {
-        return new RegistryException(
+        return Fault.SLOW_DISK.error(
                 ErrorCode.NO_LEADER,
                 description + (mayCommit ? "; the change may still be committed" : "; the change was not accepted"));
     }
