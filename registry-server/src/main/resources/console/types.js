@@ -23,7 +23,7 @@
  * @typedef {{number: number, atMillis: number, kind: string, service?: Service, ip?: string, port?: number,
  *   clientId?: string, protocol?: string, address?: string, user?: string, cause?: string, detail?: string,
  *   count?: number, resource?: string}} HistoryEvent
- * @typedef {{entries: {event: HistoryEvent, members: string[], generated?: boolean}[], next?: string,
+ * @typedef {{entries: {event: HistoryEvent, members: string[], generated?: boolean, denial?: string}[], next?: string,
  *   folded?: number}} History
  * @typedef {{services: number, instances: number, connections: number, subscriptions: number}} Figures
  * @typedef {{address: string, up: boolean, waiting: number, lagMillis: number, differing: number}} Peer
@@ -36,7 +36,7 @@
  *   reason?: string, values?: Record<string, string>}} Problem
  * @typedef {{name: string, format: string, lastMessageMillis?: number}} Target
  * @typedef {{fromMillis: number, stepMillis: number, came: number[], gone: number[]}} Activity
- * @typedef {{denial: {user: string, address: string, action: string, resource: string, reason: string,
+ * @typedef {{denial: {user: string, address: string, action: string, resource: string, reason: string, kind: string,
  *   denied?: boolean},
  *   count: number, lastMillis: number, granted: boolean, roles: string[], application?: string,
  *   applicationAtAddress?: string}} Denial

@@ -1,5 +1,6 @@
 // Plain words for the calls in the audit log, which records "METHOD path" or the type of a gRPC request, and for the
 // errors that they were denied with.
+import {detail} from '../errors.js';
 import {t, term, terms} from '../text.js';
 
 /**
@@ -68,15 +69,8 @@ export function callName(call, gray) {
   return term('call', `${method}.${topic}`, verb && noun ? t('verbAndNoun', verb, noun) : call);
 }
 
-/**
- * The error opens with the words that Nacos clients look for, may go on with a sentence, and may end with advice to the
- * caller, which is left out.
- */
-export function denialCause(error = '') {
-  const cause = error.replace(/ \(expected[: ].*/s, '');
-  const [, opening, sentence] = /^([a-z ]+!) (.+)/s.exec(cause) ?? [];
-  return term('cause', cause, sentence ? `${term('cause', opening)}: ${sentence}` : cause);
-}
+/** @param {string} [kind] As the server names it. @param {string} [error] What the caller was told. */
+export const denialCause = (kind, error) => term('denial', kind, '') || detail(error);
 
 /** A connection has no heartbeats: it times out if its client was asked to move. @param {{cause?: string, clientId?: string}} event */
 export const instanceCause = ({cause, clientId = '#'}) =>

@@ -2,6 +2,7 @@
 /** @import {Result} from '../types.js' */
 /** @import {Change, Details, Entry, Key} from '../types/entry.js' */
 import {propose} from '../action.js';
+import {explain, joined} from '../errors.js';
 import {html, nothing} from '../lit.js';
 import {once} from '../live.js';
 import {link} from '../route.js';
@@ -25,7 +26,10 @@ const DETAILS = /** @type {const} */ ([
 export const author = ({srcUser, srcIp}) => html`${srcUser ?? t('anonymous')}<small class="address">${srcIp}</small>`;
 
 /** @param {Change} [change] */
-export const reason = change => (change?.message ? html`<div class="change-message">${change.message}</div>` : nothing);
+export function reason(change) {
+  const text = change?.note ? joined([explain(change.note.fault), change.note.text]) : change?.message;
+  return text ? html`<div class="change-message">${text}</div>` : nothing;
+}
 
 /** Reads the text that a change holds. @param {Key} key @param {string} nid @returns {Result<Text>} */
 export function heldText(key, nid) {

@@ -58,7 +58,7 @@ export function eventTable({entries, next}, brief = false) {
       },
       {title: t('concerns'), cell: ({event, members}) => subject(event, members)},
       entries.some(({event}) => event.ip) && {title: t('address'), cell: ({event}) => addressLink(event)},
-      {title: t('cause'), cell: ({event}) => [cause(event), brief ? nothing : details(event)]},
+      {title: t('cause'), cell: ({event, denial}) => [cause(event, denial), brief ? nothing : details(event)]},
       Boolean(audit() ?? entries.some(({event}) => event.user)) && {
         title: t('by'),
         cell: ({event}) => (brief ? (event.user ?? event.address) : caller(event)),
@@ -109,13 +109,13 @@ function denied(resource) {
   return entry ? [textLink(entry.dataId, link('entry', entry)), placeOf(entry)] : html`<code>${resource}</code>`;
 }
 
-/** @param {HistoryEvent} event */
-function cause(event) {
+/** @param {HistoryEvent} event @param {string} [denial] */
+function cause(event, denial) {
   const {kind, cause = '', count, clientId = ''} = event;
   const {grayName, tag} = parse(event).values;
   const run = /^incarnation (\d+)$/.exec(cause)?.[1];
   let text = kind === 'operated' ? callName(cause, Boolean(grayName ?? tag)) : instanceCause(event);
-  if (kind === 'refused') text = denialCause(cause);
+  if (kind === 'refused') text = denialCause(denial, cause);
   if (run) text = kind === 'stopped' ? t('orderlyStop') : run === '1' ? t('firstStart') : t('restart', Number(run) - 1);
   // The id of a member's imports; that of an HTTP client has a #.
   if (/^[^#]+_mirror_\w+$/.test(clientId)) text = `${text} (${t('mirror')})`;

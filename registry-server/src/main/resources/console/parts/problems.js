@@ -55,7 +55,7 @@ function sentences({kind, reason, subject, text, advice, values = {}}) {
     service: place ? `${serviceName} (${place})` : serviceName,
     addresses: Number(values.count) > addresses.split(', ').length ? t('andOthers', addresses) : addresses,
     action: callName(action),
-    cause: denialCause(cause),
+    cause: denialCause(values.denial, cause),
     endsMillis: time(Number(endsMillis)),
   };
   /** @param {string} family */

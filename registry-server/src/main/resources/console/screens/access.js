@@ -30,8 +30,6 @@ import {
 } from '../ui.js';
 
 const TABS = new Map(Object.entries({denied, users, roles, permissions, tokens, sources, keys}));
-/** The only reason that a permission mends. */
-const NOT_ALLOWED = 'authorization failed!';
 const need = () => t('administrator');
 const roleField = () => ({name: 'role', label: t('role')});
 
@@ -78,7 +76,9 @@ function denied() {
             {
               title: t('cause'),
               cell: ({denial}) =>
-                html`${denialCause(denial.reason)}<small>${t(denial.denied ? 'wasDenied' : 'wouldBeDenied')}</small>`,
+                html`${denialCause(denial.kind, denial.reason)}<small
+                    >${t(denial.denied ? 'wasDenied' : 'wouldBeDenied')}</small
+                  >`,
             },
             {title: t('calls'), sort: 'count', kind: 'number', cell: row => count(row.count)},
             {title: t('time'), sort: 'time', cell: row => ago(row.lastMillis)},
@@ -108,7 +108,7 @@ function resource(pattern) {
 function remedy(row) {
   if (row.granted) return badge('good', t('granted'));
   if (!row.denial.user) return t('giveLogin');
-  if (row.denial.reason !== NOT_ALLOWED) return nothing;
+  if (row.denial.kind !== 'no-permission') return nothing;
   // The report names only read-only tokens, and no user's name has a blank.
   if (row.denial.user.includes(' ')) return t('onlyReading');
   return row.denial.action ? button(t('grant'), () => grant(row)) : t('lacks', row.denial.user, need());

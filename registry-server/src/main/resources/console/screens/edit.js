@@ -7,6 +7,7 @@ import {send} from '../api.js';
 import {explain} from '../errors.js';
 import {html, keyed, nothing} from '../lit.js';
 import {refresh} from '../live.js';
+import {mistake} from '../names.js';
 import {namespaceName} from '../namespaces.js';
 import {announce} from '../outcome.js';
 import {changeEntry, setsNote, undoing} from '../parts/change-sets.js';
@@ -240,6 +241,7 @@ function details(work, naming) {
     html`<label class="field"
       >${label}<input
         required
+        name=${name}
         spellcheck="false"
         .defaultValue=${key[name]}
         @input=${(/** @type {Event} */ event) => {
@@ -248,7 +250,8 @@ function details(work, naming) {
           detach(work.draft);
           changed(work);
         }}
-    /></label>`;
+      /><small class="mistake" aria-live="polite">${mistake({name}, key[name])}</small></label
+    >`;
   /** @param {'type' | 'appName' | 'desc' | 'configTags'} name */
   const set = name => (/** @type {Event} */ event) => {
     work.draft.values[name] = valueOf(event);
@@ -369,6 +372,7 @@ function saveByKey(event, work) {
 async function save(work, toSome = false, evenIfMalformed = false) {
   const {draft} = work;
   const fields = /** @type {NodeListOf<HTMLInputElement>} */ (document.querySelectorAll('.editing .fields input'));
+  fields.forEach(field => field.setCustomValidity(mistake(field, field.value)));
   if (work.busy || !maySave(draft) || ![...fields].every(field => field.reportValidity())) return;
   const key = {...draft.key};
   const values = {...draft.values};

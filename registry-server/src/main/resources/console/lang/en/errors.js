@@ -80,7 +80,7 @@ export default {
 
   // The cluster
   'error.not-written':
-    'Nothing was saved: the cluster has no leader, because a majority of its members does not answer. Start them, and try again.',
+    'The cluster takes no changes at present. It has no leader, because a majority of its members does not answer. Start them, and try again.',
   'error.maybe-written':
     'The cluster has not confirmed the change in time, but may still make it. Check before you try again.',
   'error.member-busy': 'Another member is being added or removed. Try again afterwards.',
@@ -241,4 +241,10 @@ export default {
   'error.too-many-rollbacks': 'Too many other rollbacks were waiting.',
   'error-parameter.type': 'type',
   'error.slow-disk': 'The change was not confirmed in time, because the disk of a member is too slow. {detail}',
+
+  // Messages that the server gives to versions
+  'error.first-write': 'The first of the two writes of a rollback.',
+  'error.second-write': 'The second of the two writes of a rollback.',
+  'error.undo-of': 'Undo of the change set {id}.',
+  'error.changed-meanwhile': 'Somebody has changed an entry meanwhile.',
 };

@@ -73,7 +73,7 @@ export default {
   'error.rollback-unfinished': '两次写入中的第一次已保存了旧内容，但第二次写入失败。请重新回滚。{detail}',
 
   // The cluster
-  'error.not-written': '未保存：多数节点没有响应，集群当前没有 Leader。请恢复这些节点后重试。',
+  'error.not-written': '多数节点没有响应，集群当前没有 Leader，无法接受变更。请恢复这些节点后重试。',
   'error.maybe-written': '集群未能及时确认该变更，但它仍可能生效。请先确认结果，再决定是否重试。',
   'error.member-busy': '正在添加或移除另一个节点，请稍后重试。',
   'error.caller-busy': '当前用户在此地址上同时进行的请求过多，请稍后重试。',
@@ -220,4 +220,10 @@ export default {
   'error.too-many-rollbacks': '当时等待中的回滚过多。',
   'error-parameter.type': '类型',
   'error.slow-disk': '某个节点的磁盘过慢，变更未能及时确认。{detail}',
+
+  // Messages that the server gives to versions
+  'error.first-write': '回滚的第一次写入（共两次）。',
+  'error.second-write': '回滚的第二次写入（共两次）。',
+  'error.undo-of': '撤销变更集 {id}。',
+  'error.changed-meanwhile': '期间有配置被他人修改。',
 };

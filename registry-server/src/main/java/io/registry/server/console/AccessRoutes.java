@@ -2,6 +2,7 @@ package io.registry.server.console;
 
 import io.registry.server.auth.AccessConfig;
 import io.registry.server.auth.AccessPolicy;
+import io.registry.server.auth.DenialKind;
 import io.registry.server.auth.DenialReport;
 import io.registry.server.auth.Grant;
 import io.registry.server.auth.Principal;
@@ -40,10 +41,16 @@ final class AccessRoutes {
             String action,
             String resource,
             String reason,
-            @Nullable Boolean denied) {
+            @Nullable Boolean denied,
+            @Nullable String kind) {
+        /** The {@link DenialKind} follows from the reason, also in the row of a member that sends none. */
+        Denial {
+            kind = DenialKind.of(reason);
+        }
+
         /** A caller without a login has one row, whatever it last asked of each member. */
         Denial key() {
-            return user.isEmpty() ? new Denial("", address, "", "", "", denied) : this;
+            return user.isEmpty() ? new Denial("", address, "", "", "", denied, null) : this;
         }
     }
 
@@ -169,7 +176,7 @@ final class AccessRoutes {
     private Row row(DenialReport.Line line, @Nullable Boolean denied, CallerNames names) {
         Account account = policy.accounts().user(line.user());
         Denial denial = new Denial(
-                line.user(), line.address(), line.action(), line.resource().toString(), line.why(), denied);
+                line.user(), line.address(), line.action(), line.resource().toString(), line.why(), denied, null);
         return new Row(
                 denial,
                 line.count(),

@@ -1,6 +1,7 @@
 package io.registry.server.console;
 
 import io.registry.distro.model.Cause;
+import io.registry.server.auth.DenialKind;
 import io.registry.server.console.MemberHistory.Event;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -27,8 +28,12 @@ final class HistoryMerge {
     /** These happen on one member, so equal entries are separate events. */
     private static final Set<String> LOCAL_KINDS = Set.of("operated", "refused", "started", "stopped", "dropped");
 
-    /** {@code generated} is true for Dubbo's write of a generated entry, and otherwise absent. */
-    record Row(Event event, List<String> members, @Nullable Boolean generated) {}
+    /** {@code generated} is true for Dubbo's write of a generated entry, and otherwise absent. {@code denial} is a {@link DenialKind}. */
+    record Row(
+            Event event,
+            List<String> members,
+            @Nullable Boolean generated,
+            @Nullable String denial) {}
 
     private record Remaining(String member, Deque<Event> events, MemberHistory.Part part) {}
 
@@ -95,7 +100,11 @@ final class HistoryMerge {
                         .thenComparing(each -> each.address() == null)
                         .thenComparing(HistoryMerge::isExpiry)
                         .thenComparingLong(Event::atMillis));
-        return new Row(best, List.copyOf(copies.keySet()), MemberHistory.isGenerated(best) ? true : null);
+        return new Row(
+                best,
+                List.copyOf(copies.keySet()),
+                MemberHistory.isGenerated(best) ? true : null,
+                best.kind().equals("refused") ? DenialKind.of(String.valueOf(best.cause())) : null);
     }
 
     /**

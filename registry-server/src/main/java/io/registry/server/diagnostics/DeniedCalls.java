@@ -1,6 +1,7 @@
 package io.registry.server.diagnostics;
 
 import io.registry.distro.port.DistroClock;
+import io.registry.server.auth.DenialKind;
 import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.member.Problem;
@@ -92,9 +93,14 @@ public final class DeniedCalls implements Consumer<RegistryEvent>, ProblemSource
 
     private static Problem ofCaller(Last last) {
         Map<String, ?> values = Map.of(
-                "count", last.count(),
-                "action", UntrustedText.sanitize(last.call().action()),
-                "cause", last.call().reason());
+                "count",
+                last.count(),
+                "action",
+                UntrustedText.sanitize(last.call().action()),
+                "cause",
+                last.call().reason(),
+                "denial",
+                DenialKind.of(last.call().reason()));
         Problem problem = switch (last.call().reason()) {
             case RegistryEvent.Refused.EXPIRED -> Reason.LOGIN_EXPIRED.notice(last.address(), values);
             case RegistryEvent.Refused.OTHER_KEY, RegistryEvent.Refused.OTHER_ALGORITHM ->

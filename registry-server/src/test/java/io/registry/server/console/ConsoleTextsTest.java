@@ -3,6 +3,7 @@ package io.registry.server.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.api.error.ErrorCode;
+import io.registry.server.auth.DenialKind;
 import io.registry.server.core.member.Problem;
 import io.registry.server.core.member.Reason;
 import io.registry.server.core.model.Fault;
@@ -11,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -66,6 +68,10 @@ class ConsoleTextsTest {
                     .filteredOn(name -> !name.equals("detail"))
                     .containsExactlyInAnyOrderElementsOf(fault.names());
         }
+        assertThat(texts.keySet())
+                .containsAll(EnumSet.complementOf(EnumSet.of(DenialKind.OTHER)).stream()
+                        .map(kind -> "denial." + Fault.kind(kind))
+                        .toList());
     }
 
     /** The console shows these as a general sentence, with the message as a detail. Give a kind to any that users meet. */

@@ -12,8 +12,10 @@ import io.registry.server.testkit.TestServer;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
@@ -62,9 +64,14 @@ class ErrorsIT extends BrowserSuite {
         tab.logIn("nacos", Administrator.PASSWORD).sees("新建命名空间");
     }
 
+    @AfterEach
+    void closeDialog() {
+        tab.page().evaluate("document.querySelector('dialog')?.close()");
+    }
+
     private String send(String method, String call) {
         String[] parts = call.split("\\?", 2);
-        return (String) tab.page().evaluate(SEND, List.of(method, parts[0], parts[1]));
+        return String.valueOf(tab.page().evaluate(SEND, List.of(method, parts[0], parts[1])));
     }
 
     @ParameterizedTest
@@ -79,11 +86,11 @@ class ErrorsIT extends BrowserSuite {
             POST   | admin/ns/service?serviceName=%20                     | 请填写服务名。
             POST   | admin/ns/instance?serviceName=s&ip=127.0.2.1&port=21171.5 | 端口必须是 0 到 65535 之间的整数。
             PUT    | admin/ns/drain?network=127.0.2.0/99                  | “127.0.2.0/99”不是有效的网段。请填写 IP 地址和前缀长度，例如 10.0.0.0/8。
-            POST   | admin/cs/config?groupName=G&dataId=a b&content=1     | Data ID 最多 256 个字符，只能包含英文字母、数字以及 - _ : . 这四种符号。
+            POST   | admin/cs/config?groupName=G&dataId=a b&content=1     | Data ID 不能是“.”或“..”，最多 256 个字符，只能包含英文字母、数字以及 - _ : . 这四种符号。
             POST   | admin/cs/config?namespaceId=dev&groupName=G&dataId=a&content=2&casMd5=00000000000000000000000000000000 | 未保存：内容已被他人修改，或已存在。
             POST   | admin/core/cluster/member?address=a b                | 节点地址应为主机加 HTTP 端口，例如 10.0.0.4:8848。
             DELETE | admin/core/cluster/member?id=gone                    | gone 不是本集群的节点。
-            POST   | admin/cs/config/syntax?type=toml&content=1           | 类型不能为“toml”。详细信息（服务器原文）：Parameter 'type': toml (expected: yaml, json, properties or xml)
+            POST   | admin/cs/config/syntax?type=pdf&content=1           | 类型不能为“pdf”。详细信息（服务器原文）：Parameter 'type': pdf (expected: yaml, json, properties or xml)
             """)
     void aMistakeGetsASentence(String method, String call, String sentence) {
         assertThat(send(method, call)).isEqualTo(sentence);
@@ -99,16 +106,12 @@ class ErrorsIT extends BrowserSuite {
         tab.page().evaluate(switchLanguage);
         assertThat(alert).hasText(follower.address() + " is a member already.");
         tab.page().evaluate(switchLanguage);
-        tab.page().evaluate("document.querySelector('dialog').close()");
     }
 
     @Test
     void aFormNamesAMistakeBeforeItIsSent() throws IOException {
-        Locator id = tab.go("namespaces")
-                .click("新建命名空间")
-                .page()
-                .locator("dialog input")
-                .first();
+        Locator id =
+                tab.go("namespaces").click("新建命名空间").page().locator("dialog").getByLabel("ID");
         Locator confirm = tab.page().locator("dialog .tools button").last();
         id.fill("测试 环境");
         assertThat(tab.page().locator("dialog .mistake")).containsText("命名空间 ID 最多 64 个字符");
@@ -117,7 +120,18 @@ class ErrorsIT extends BrowserSuite {
 
         id.fill("test");
         assertThat(confirm).isEnabled();
-        tab.page().evaluate("document.querySelector('dialog').close()");
+    }
+
+    @Test
+    void theEditorNamesAMistakeInANameAndInTheText() {
+        Locator dataId = tab.go("edit?namespaceId=dev").page().getByLabel("Data ID");
+        dataId.fill("订单.yaml");
+        assertThat(tab.page().locator(".mistake").first()).containsText("最多 256 个字符");
+
+        dataId.fill("orders.yaml");
+        tab.page().locator(".ace_content").click();
+        tab.page().keyboard().insertText("version: @version@");
+        tab.sees("以该字符开头的值需要加引号。");
     }
 
     @Test
@@ -126,10 +140,10 @@ class ErrorsIT extends BrowserSuite {
                 Map.entry("namespace-id", "POST admin/core/namespace?namespaceName=n&namespaceId="),
                 Map.entry("namespace-name", "POST admin/core/namespace?namespaceName="),
                 Map.entry("service-name", "POST admin/ns/service?serviceName=G%40%40"),
-                Map.entry("group-name", "POST admin/cs/config?dataId=d&content=1&groupName="),
+                Map.entry("group-name", "POST admin/ns/service?serviceName=g&groupName="),
                 Map.entry("data-id", "POST admin/cs/config?groupName=G&content=1&dataId="),
                 Map.entry("cluster-name", "POST admin/ns/instance?serviceName=c&ip=127.0.2.1&port=1&clusterName="),
-                Map.entry("host", "POST admin/ns/instance?serviceName=h&port=1&ip="),
+                Map.entry("host", "POST admin/ns/instance?serviceName=h&ephemeral=true&port=1&ip="),
                 Map.entry("port", "POST admin/ns/instance?serviceName=p&ip=127.0.2.1&port="),
                 Map.entry("account-name", "POST auth/role/definition?role="),
                 Map.entry("token-name", "POST auth/token?name="),
@@ -175,7 +189,7 @@ class ErrorsIT extends BrowserSuite {
                 "b".repeat(512),
                 "b".repeat(513));
         SoftAssertions.assertSoftly(softly -> calls.forEach((rule, call) -> {
-            String[] parts = call.split(" ");
+            String[] parts = call.split(" ", 2);
             for (String value : values) {
                 String path = parts[1];
                 if (rule.equals("gray-name")) {
@@ -211,15 +225,34 @@ class ErrorsIT extends BrowserSuite {
     @Test
     @Order(Integer.MAX_VALUE)
     void anOutageIsToldWithoutTheServersWords() throws IOException {
+        List<TestServer> others =
+                cluster.nodes().stream().filter(node -> !node.equals(follower)).toList();
+        String entry = "namespaceId=dev&groupName=G&dataId=back.yaml";
+        api.call("POST", "admin/cs/config?content=a%3A+1&" + entry);
+        String created = api.values("admin/cs/history/list?" + entry, "id").get(0);
+        api.call("POST", "admin/cs/config?content=a%3A+2&" + entry);
+        tab.go("versions?" + entry);
+        TestServer leader = cluster.leader();
+        TestServer away = others.get(others.get(0).equals(leader) ? 1 : 0);
+        away.stop();
+
+        // The listeners of that member are unknown, so the rollback waits between two writes.
+        var rollback = CompletableFuture.supplyAsync(
+                () -> api.call("POST", "admin/cs/history/rollback?heal=always&nid=" + created + "&" + entry));
+        tab.sees("回滚的第一次写入（共两次）。");
+        String fault = rollback.join().at("/data/fault").asString();
+        assertThat(tab.page().evaluate("async fault => (await import('./console/errors.js')).explain(fault)", fault))
+                .isEqualTo("节点 " + away.address() + " 没有响应，无法得知其上的监听者。");
+
         tab.go("now");
-        cluster.nodes().stream().filter(node -> !node.equals(follower)).forEach(TestServer::stop);
+        others.stream().filter(node -> !node.equals(away)).forEach(TestServer::stop);
 
         Locator problems = tab.page().locator(".problems summary");
         assertThat(problems.first()).isVisible();
         Await.until(
                 "the loss of the leader",
                 AdminApi.WAIT,
-                () -> send("POST", "admin/core/namespace?namespaceName=late").startsWith("未保存：多数节点没有响应"));
+                () -> send("POST", "admin/core/namespace?namespaceName=late").startsWith("多数节点没有响应"));
         assertThat(problems.filter(new Locator.FilterOptions().setHasText(Pattern.compile("[a-z]+ [a-z]+ [a-z]+"))))
                 .hasCount(0);
         tab.checkAccessibility("zh-outage");

@@ -69,7 +69,7 @@ public enum Fault {
 
     // Values
     CONFLICT,
-    BAD_VALUE("value", "parameter"),
+    BAD_VALUE("parameter", "value"),
     REQUIRED("parameter"),
     TOO_LONG("parameter", "max"),
     WHOLE_NUMBER("parameter"),
@@ -166,7 +166,13 @@ public enum Fault {
     LOOKALIKE("character", "code"),
     BAD_TEXT,
     TOO_MANY_ROLLBACKS,
-    SLOW_DISK;
+    SLOW_DISK,
+
+    // Messages that the server gives to versions
+    FIRST_WRITE,
+    SECOND_WRITE,
+    UNDO_OF("id"),
+    CHANGED_MEANWHILE;
 
     /** Proxies allow a few kilobytes for all headers, and a character may take nine bytes. */
     private static final int VALUE_MAX = 160;

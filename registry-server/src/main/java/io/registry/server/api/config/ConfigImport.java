@@ -208,7 +208,8 @@ final class ConfigImport {
                 throw written.isEmpty()
                         ? new RejectedRequest(ChangeSetReport.refusal(result))
                         : stopped(
-                                new RegistryException(ErrorCode.ILLEGAL_STATE, "an entry has changed meanwhile"),
+                                Fault.CHANGED_MEANWHILE.error(
+                                        ErrorCode.ILLEGAL_STATE, "an entry has changed meanwhile"),
                                 total);
             }
             items.forEach(item -> written.add(item.key()));

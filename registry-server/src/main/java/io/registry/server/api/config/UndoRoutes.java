@@ -35,6 +35,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class UndoRoutes {
 
+    /** With the id, the message of an undo that was given none. */
+    static final String UNDO_OF = "undo of ";
+
     /** Ignoring one would take back more than the caller means to. */
     private static final Param<?>[] FILTERS = Stream.of("dataId", "group", "groupName", "nid", "casMd5")
             .map(name -> Param.text(name, "Not offered: any value is rejected."))
@@ -117,7 +120,7 @@ final class UndoRoutes {
                             + " (expected: the later changes undone first); nothing was changed"),
                     Healing.list(changed));
         }
-        return new ChangeSet(items, message.isEmpty() ? "undo of " + id : message);
+        return new ChangeSet(items, message.isEmpty() ? UNDO_OF + id : message);
     }
 
     /** Returns whether an entry is as the change has left it, or as an undoing has, even an interrupted one. */

@@ -3,11 +3,13 @@ package io.registry.server.api.config;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.registry.api.model.ServiceKey;
 import io.registry.proto.json.Utf8Json;
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.config.ChangeSetMark;
 import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigVersion;
 import io.registry.server.core.model.config.GrayRule;
+import io.registry.server.core.model.config.TwoWrites;
 import io.registry.server.core.query.Page;
 import io.registry.server.http.PageBody;
 import io.registry.server.http.RecordJson;
@@ -26,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param srcUser null if the caller was anonymous
  * @param extInfo type, description and tags, and name and rule of a gray release, as JSON text
  * @param message left out if the caller gave none
+ * @param note the part of the message that the server has written, as a fault, and the rest as its text
  * @param changeSetId left out for a single write, like {@code changeSetEntries}
  */
 @JsonInclude(JsonInclude.Include.ALWAYS)
@@ -53,12 +56,24 @@ record VersionRow(
         long createTime,
         long modifyTime,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String message,
+        @JsonInclude(JsonInclude.Include.NON_NULL) Fault.@Nullable Note note,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String changeSetId,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Integer changeSetEntries) {
 
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern(
                     "uuuu-MM-dd'T'HH:mm:ss.SSSxxx", Locale.ROOT)
             .withZone(ZoneOffset.UTC);
+
+    private static Fault.@Nullable Note note(String message) {
+        if (TwoWrites.isMarked(message)) {
+            String[] parts = message.split(": ", 2);
+            return (message.startsWith(TwoWrites.FIRST) ? Fault.FIRST_WRITE : Fault.SECOND_WRITE)
+                    .note(parts.length > 1 ? parts[1] : "");
+        }
+        return message.matches(UndoRoutes.UNDO_OF + "[0-9a-f]{16}")
+                ? Fault.UNDO_OF.note("", message.substring(UndoRoutes.UNDO_OF.length()))
+                : null;
+    }
 
     static VersionRow of(ConfigVersion version, @Nullable String text) {
         ConfigKey key = version.key();
@@ -89,6 +104,7 @@ record VersionRow(
                 version.atMillis(),
                 version.atMillis(),
                 version.message().isEmpty() ? null : version.message(),
+                note(version.message()),
                 mark == null ? null : mark.id(),
                 mark == null ? null : mark.entries());
     }
