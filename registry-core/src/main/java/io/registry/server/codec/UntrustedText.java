@@ -1,11 +1,15 @@
 package io.registry.server.codec;
 
+import java.util.regex.Pattern;
+
 /** Shortens and sanitizes text from outside before it is shown, logged or stored. */
 public final class UntrustedText {
 
     private static final String ELLIPSIS = "...";
     private static final int ECHO_MAX = 256;
     private static final int NAME_MAX = 64;
+
+    private static final Pattern CONTROL = Pattern.compile("[\\p{Cntrl}\\x85\\u2028\\u2029]");
 
     private UntrustedText() {}
 
@@ -26,7 +30,7 @@ public final class UntrustedText {
 
     /** Truncates, and replaces control characters and line breaks with spaces. */
     public static String sanitize(String text, int max) {
-        return truncate(text, max).replaceAll("[\\p{Cntrl}\\x85\\u2028\\u2029]", " ");
+        return CONTROL.matcher(truncate(text, max)).replaceAll(" ");
     }
 
     /** Sanitizes a name or another short value. */
