@@ -110,7 +110,7 @@ class EntriesIT extends BrowserSuite {
             upload(tab, new byte[100]);
             tab.sees("该文件不是 zip 压缩包，或文件不完整。");
             upload(tab, Entries.zip("G/a b", "x"));
-            tab.sees("dataId 含有非法字符：a b");
+            tab.seesRow("G/a b", "最多 256 个字符");
         } finally {
             page.getByText("English").click();
         }
