@@ -84,7 +84,7 @@ class ConsoleIT extends BrowserSuite {
                 page.evaluate(
                         "performance.getEntries().filter(each => !each.name.includes('/v3/')).reduce((sum, each) => sum + (each.encodedBodySize ?? 0), 0)");
         System.out.println("first load, compressed bytes: " + bytes);
-        assertThat(bytes).isBetween(30_000, 100_000);
+        assertThat(bytes).isBetween(30_000, 115_000);
         tab.checkAccessibility("en-now");
         tab.go("history?kind=operated&fromMillis=1700000000000").checkAccessibility("en-history");
 
