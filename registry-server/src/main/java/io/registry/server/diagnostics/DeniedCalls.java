@@ -1,7 +1,6 @@
 package io.registry.server.diagnostics;
 
 import io.registry.distro.port.DistroClock;
-import io.registry.server.auth.DenialKind;
 import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.member.Problem;
@@ -98,9 +97,7 @@ public final class DeniedCalls implements Consumer<RegistryEvent>, ProblemSource
                 "action",
                 UntrustedText.sanitize(last.call().action()),
                 "cause",
-                last.call().reason(),
-                "denial",
-                DenialKind.of(last.call().reason()));
+                last.call().reason());
         Problem problem = switch (last.call().reason()) {
             case RegistryEvent.Refused.EXPIRED -> Reason.LOGIN_EXPIRED.notice(last.address(), values);
             case RegistryEvent.Refused.OTHER_KEY, RegistryEvent.Refused.OTHER_ALGORITHM ->

@@ -1,6 +1,7 @@
 package io.registry.server.api.admin;
 
 import io.registry.server.auth.AccessPolicy;
+import io.registry.server.auth.DenialKind;
 import io.registry.server.auth.Resource;
 import io.registry.server.core.member.Problem;
 import io.registry.server.core.model.config.ConfigKey;
@@ -16,6 +17,7 @@ import io.registry.server.http.Routes;
 import io.registry.server.http.Subject;
 import io.registry.server.http.Watch;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -75,7 +77,8 @@ final class ProblemRoutes {
                 .filter(report -> OF_CLUSTER.contains(report.problem().kind())
                         || policy.mayInspect(call.caller(), concerned(report.problem())))
                 .forEach(report -> rows.add(row(
-                        RestrictedValue.shown(report.problem(), readsEverything, administrator), report.members())));
+                        RestrictedValue.shown(withDenial(report.problem()), readsEverything, administrator),
+                        report.members())));
         Problem start = starting.get();
         if (start != null) {
             rows.add(0, row(start, List.of(start.subject())));
@@ -109,5 +112,15 @@ final class ProblemRoutes {
                 problem.reason().isEmpty() ? null : problem.reason(),
                 problem.values(),
                 members);
+    }
+
+    private static Problem withDenial(Problem problem) {
+        String cause = problem.values().get("cause");
+        if (problem.kind() != Problem.Kind.REFUSED || cause == null) {
+            return problem;
+        }
+        Map<String, String> values = new HashMap<>(problem.values());
+        values.put("denial", DenialKind.of(cause));
+        return problem.with(problem.text(), problem.advice(), values);
     }
 }
