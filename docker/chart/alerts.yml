@@ -147,8 +147,8 @@ groups:
       - alert: RegistryHeapNearlyFull
         # The lowest use in ten minutes, so that garbage which a collection frees does not count.
         expr: >-
-          min_over_time((sum without (id) (jvm_memory_used_bytes{job="registry",area="heap"}))[10m:15s])
-          / ignoring (area) registry_heap_max_bytes{job="registry"} > 0.85
+          min_over_time((sum without (id, area) (jvm_memory_used_bytes{job="registry",area="heap"}))[10m:15s])
+          / registry_heap_max_bytes{job="registry"} > 0.85
         for: 1m
         labels: {severity: critical}
         annotations:
