@@ -182,6 +182,7 @@ final class NacosVariables {
     private static StartupException noVolume(String database, String place) {
         return new StartupException(database + ": names a database, but this server uses none, and its data would end"
                 + " with this container or pod (expected: a lasting volume at " + place + ", such as a named volume or"
-                + " a PersistentVolumeClaim; for a trial, no setting that names a database)");
+                + " a PersistentVolumeClaim; for a trial, no setting that names a database)\n"
+                + "    If an earlier container has data, take a backup before you replace it, and restore that.");
     }
 }

@@ -18,7 +18,7 @@ final class NamespaceCheck {
         if (EntryStore.retrying(() -> isUnknown(store, namespace))) {
             refuseName(store, namespace);
             throw new CommandFailure("--namespace: nobody has created " + namespace
-                    + " (expected: an id that 'registry namespace list' shows)");
+                    + " (expected: an id that 'registry namespace list' shows; 'registry namespace create' makes one)");
         }
     }
 
