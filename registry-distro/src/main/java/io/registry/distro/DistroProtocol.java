@@ -34,6 +34,9 @@ import org.jspecify.annotations.Nullable;
  * client's record belongs to the node that last received its heartbeat. A record without a live owner is an
  * <i>orphan</i>: it expires after a grace period unless a newer record replaces it.
  *
+ * <p>In a one-way partition, a member that receives nothing from another treats it as dead if it sees a majority. The
+ * other still sees it as up.
+ *
  * <p><b>Threading:</b> everything runs on one loop, timers included.
  *
  * <p><b>Cost:</b> a local write is O(log clients) regardless of data size, because the caller names the changed keys.

@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A node without a majority expires nothing. It resumes 10 s after it has gained one, also at its start.
  *
+ * <p>The restart of an owner does not extend a lease that is already running. A member that has itself started
+ * meanwhile waits for the end of that lease.
+ *
  * <p><b>Threading:</b> runs on the loop.
  */
 final class Ownership<K, D> {

@@ -38,6 +38,12 @@ import org.slf4j.LoggerFactory;
  * <p>A node cannot tell whether the others are down or only out of its reach. So a majority must run for a whole lease
  * until its snapshots replace those of a node that was cut off.
  *
+ * <p>For an operator this means the following. A member that failed before the others serves older lists or none, until
+ * it reaches one with newer lists. If a majority starts without saved instances, a later member discards its own. If
+ * one member survives the others by more than 30 s, all list what it saved. If a member failed or was cut off less than
+ * a minute before the outage, members may list what either side saved. If it was cut off for longer, the majority's
+ * lists win, and changes that reached only that member are missing until their clients register again.
+ *
  * <p><b>Threading:</b> runs on the loop.
  */
 final class SavedRecords<K, D> {

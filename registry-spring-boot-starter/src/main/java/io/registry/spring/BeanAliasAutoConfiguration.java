@@ -5,7 +5,12 @@ import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.context.annotation.Bean;
 
-/** Gives beans their short names as aliases, except where the application uses such a name itself. */
+/**
+ * Gives beans their short names as aliases, except where the application uses such a name itself.
+ *
+ * <p>Names such as {@code namingService} and {@code registration} become aliases, unless the application has beans of
+ * these names.
+ */
 @AutoConfiguration
 public class BeanAliasAutoConfiguration {
 

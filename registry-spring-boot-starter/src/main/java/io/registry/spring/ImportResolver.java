@@ -11,7 +11,12 @@ import org.springframework.boot.context.config.ConfigDataLocationResolverContext
 import org.springframework.boot.context.config.Profiles;
 import org.springframework.core.io.ResourceLoader;
 
-/** Turns a {@code registry:} location into its entry and those of the active profiles. */
+/**
+ * Turns a {@code registry:} location into its entry and those of the active profiles.
+ *
+ * <p>With the import in a profile's file or document, a later location also overrides the profile's entry of an earlier
+ * one.
+ */
 final class ImportResolver implements ConfigDataLocationResolver<ImportedEntry> {
 
     private final ResourceLoader resources;

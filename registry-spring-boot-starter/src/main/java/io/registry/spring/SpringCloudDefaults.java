@@ -8,7 +8,12 @@ import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.util.ClassUtils;
 
-/** Sets Spring Cloud defaults that suit this client. The application's own settings take precedence. */
+/**
+ * Sets Spring Cloud defaults that suit this client. The application's own settings take precedence.
+ *
+ * <p>{@code DiscoveryLocatorProperties} is never refreshable, because Gateway 5.0.3 would drop the predicates of
+ * discovery routes on {@code /actuator/refresh}.
+ */
 public final class SpringCloudDefaults implements ApplicationContextInitializer<ConfigurableApplicationContext> {
 
     /** The client's cache is updated by push. The load balancer's cache would keep removed instances for up to 35 s. */

@@ -26,6 +26,9 @@ import java.util.function.Supplier;
 /**
  * Sends an HTTP call to the addresses of its host, until one serves it. Calls stay with an address until it fails.
  *
+ * <p>If a name has an underscore, nginx accepts calls only at the address that DNS lists first. Calls stay with their
+ * address when that order changes.
+ *
  * <p><b>Threading</b>: called and completed on the client loop.
  */
 final class HostCalls {

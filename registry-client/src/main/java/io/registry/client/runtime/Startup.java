@@ -9,6 +9,8 @@ import java.util.Set;
  * a call may, so the timeouts of calls begin after it. It ends with the first connection, or once every server has been
  * tried.
  *
+ * <p>Silent servers make it last about 3 s, and up to 10 s more with a login.
+ *
  * <p><b>Threading</b>: for the client loop, but for {@link #isOver()}.
  */
 public final class Startup {

@@ -11,6 +11,8 @@ import java.time.Duration;
  * <p>Probation starts with the first naming request that the source accepts. Until then it may be rejecting providers
  * too, for example because it restarted without its accounts.
  *
+ * <p>Probation lasts 7 s, or 17 s if the source first answered 403.
+ *
  * <p><b>Threading</b>: for the client loop.
  */
 public final class ListSource {

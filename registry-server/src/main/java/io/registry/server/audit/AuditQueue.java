@@ -12,6 +12,8 @@ import java.util.concurrent.locks.ReentrantLock;
  * A queue of events to record, bounded by count and by retained text. Metadata that the entries do not need is stripped
  * first. The lock covers only adding an event or removing a batch, so publishers rarely contend.
  *
+ * <p>The queues of the audit log hold 131,072 events or 33 MB each. When the server ends, it prints no more of them.
+ *
  * <p><b>Threading</b>: thread-safe.
  */
 final class AuditQueue {

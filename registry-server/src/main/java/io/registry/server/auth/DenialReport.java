@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * without a login needs only one remedy, so it has one line, which describes its latest call. The report lives in memory.
  * Once it is full, further kinds of denial are only counted.
  *
+ * <p>It leaves out calls whose login could not be checked, as while a member starts.
+ *
  * <p><b>Threading</b>: thread-safe.
  */
 public final class DenialReport {

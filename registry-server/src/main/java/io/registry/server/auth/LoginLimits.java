@@ -14,6 +14,12 @@ import java.util.function.LongSupplier;
  * Rate-limits failed logins by network and by user name. A user has a separate, generous limit for each network they have
  * logged in from, so that the failures of others do not lock them out.
  *
+ * <p>From a network that a user has not logged in from, the limits are 10 wrong passwords for that user and network,
+ * and then one every 6 s; 50 for the network and 100 for the user, and then one a second. Beyond them, the right
+ * password is refused too. From a known network, a password that this member has verified before passes the first
+ * limit, up to 1,000 wrong ones, and then one a second. An IPv6 address counts as its /64. A restart forgets the known
+ * networks.
+ *
  * <p><b>Threading</b>: thread-safe.
  */
 final class LoginLimits {

@@ -35,6 +35,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A new password shows in {@code pwdLastSet}, {@code pwdChangedTime} or else {@code modifyTimestamp}.
  *
+ * <p>A password that is replaced elsewhere, as in Kerberos, can go on working beside the new one while the directory is
+ * down.
+ *
  * <p><b>Threading</b>: thread-safe. Blocks only while it tells the other members.
  */
 public final class PasswordMemory {

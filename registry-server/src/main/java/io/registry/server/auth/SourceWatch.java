@@ -26,6 +26,10 @@ import org.slf4j.LoggerFactory;
  * Probes a {@link LoginSource}, and says which expired credentials could not be renewed because of its outage. Only the
  * probes count, so no caller can feign an outage. A file carries the beginning of an outage over a restart.
  *
+ * <p>For a member that has restarted, the outage began at its last contact. One without a record of a contact cannot
+ * verify JWTs, and accepts any directory login that expired within the grace. A directory also counts as down if it is
+ * too slow for a login, or refuses the password of the bind account.
+ *
  * <p><b>Threading</b>: one thread probes; any thread reads.
  */
 public final class SourceWatch {

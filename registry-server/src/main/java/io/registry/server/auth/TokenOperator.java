@@ -30,6 +30,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Creates and revokes API tokens, and stores their last use.
  *
+ * <p>The last use is exact on the member that is asked. It is up to 10 minutes behind for uses on other members, or
+ * before a restart.
+ *
  * <p><b>Threading</b>: thread-safe; never blocks. <b>Errors</b>: as in {@link AccountOperator}.
  */
 public final class TokenOperator {

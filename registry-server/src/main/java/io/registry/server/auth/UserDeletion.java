@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * Deletes a user with their JWTs, and says what is left of them. It never guesses: a name that only resembles a user's is
  * refused. The bearer of a JWT may have no account, so the members are asked whom they have seen.
  *
+ * <p>The deletion of a subject of OIDC ends the JWTs whose {@code iat} is at most 30 s after it. The last 10,000 such
+ * deletions are kept.
+ *
  * <p><b>Threading</b>: thread-safe; blocks. <b>Errors</b>: as in {@link AccountOperator}.
  */
 public final class UserDeletion {

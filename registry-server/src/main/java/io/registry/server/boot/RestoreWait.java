@@ -20,6 +20,9 @@ import org.slf4j.LoggerFactory;
  * Keeps a node from serving until its cluster has data, and then gives the providers time to return. Each member decides
  * by the replicated state, so it does not matter which one gets the restore, or whether any restarts meanwhile.
  *
+ * <p>While the providers return, a subscription to an empty list is held for up to about 5 s before it fails. After
+ * such a failure, nacos-client 2.0 to 2.4 does not use the list that it has.
+ *
  * <p><b>Threading</b>: thread-safe.
  */
 final class RestoreWait implements AutoCloseable {

@@ -19,6 +19,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The persistent state counts as full when its free room is less than the largest allowed configuration text, and
  * also less than 5%.
+ *
+ * <p>The persistent state counts as full a little early, so small writes may still succeed.
  */
 public final class CapacityProblems implements ProblemSource {
 

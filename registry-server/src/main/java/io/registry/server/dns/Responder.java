@@ -26,6 +26,8 @@ import org.xbill.DNS.Type;
 /**
  * Turns the bytes of a query into those of its reply.
  *
+ * <p>If a CNAME leads into the registry's own domain, the answer has its addresses too, through up to 8 CNAMEs.
+ *
  * <p><b>Threading</b>: any thread; never blocks.
  */
 final class Responder {

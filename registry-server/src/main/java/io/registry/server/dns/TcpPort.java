@@ -42,6 +42,8 @@ import org.slf4j.LoggerFactory;
  * DNS over TCP (RFC 7766): any number of queries per connection, each after two bytes of length. A connection is not
  * read while a reply waits for it. If all connections are taken, the host that has the most gives up its longest idle one.
  *
+ * <p>All unread replies together may take 8MB. Beyond that, the connection is closed.
+ *
  * <p><b>Threading</b>: one thread owns all connections; {@link #close} ends it from any other.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // Netty returns futures for chaining.

@@ -8,6 +8,9 @@ import java.util.regex.Pattern;
 /**
  * The URLs of an instance of another protocol, which registers none. Spring Boot Admin fails on an instance without a
  * health check, so that is assumed to be an actuator's.
+ *
+ * <p>The home page is the instance's address. The metadata {@code management.port}, {@code management.context-path} and
+ * {@code management.endpoints.web.base-path} adjust the URL of the health check.
  */
 final class DerivedUrls {
 

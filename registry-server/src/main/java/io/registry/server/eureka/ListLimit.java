@@ -11,6 +11,9 @@ import org.slf4j.LoggerFactory;
 /**
  * The size limit of a list. Clients would take a partial list for the truth, but keep their own after an error.
  *
+ * <p>The cached lists and deltas of all groups may take twice this limit. The changes for deltas may take half of it
+ * and at most 10MB, which the groups share.
+ *
  * <p><b>Threading</b>: any thread.
  */
 final class ListLimit {

@@ -21,7 +21,12 @@ import org.xml.sax.SAXException;
 import org.xml.sax.SAXParseException;
 import org.xml.sax.helpers.DefaultHandler;
 
-/** Turns a registration in XML into its JSON, so that both have one set of rules. It reads no DTD and no entity. */
+/**
+ * Turns a registration in XML into its JSON, so that both have one set of rules. It reads no DTD and no entity.
+ *
+ * <p>A registration may have 10000 elements and attributes, with 131072 characters in each element. In any format, a
+ * list of vips may have 16384 characters.
+ */
 final class XmlReader extends DefaultHandler {
 
     /** The deepest field is in {@code instance/dataCenterInfo/metadata}; this leaves room for unknown ones. */

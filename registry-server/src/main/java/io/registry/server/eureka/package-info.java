@@ -38,6 +38,11 @@
  *   <li>Metadata, URLs and vips beyond the limit of metadata, and unpaired surrogates.
  *   <li>A metadata call with a key of the server's.
  * </ul>
+ *
+ * <p>A registration with an older timestamp is applied, where Eureka ignores it. An override with {@code UP} ends the
+ * override and sets that status, where Eureka stores it. Ending an override without {@code value} leaves the client's
+ * own status, not {@code UNKNOWN}. While the client reports {@code DOWN}, {@code STARTING} or {@code UNKNOWN}, an
+ * override waits until it reports {@code UP}; Eureka shows it until the next registration.
  */
 @NullMarked
 package io.registry.server.eureka;

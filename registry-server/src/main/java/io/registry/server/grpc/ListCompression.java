@@ -12,6 +12,9 @@ import java.util.function.Function;
 /**
  * How the lists and texts of one call are sent. gRPC would compress each message anew, so it gets messages that are already
  * compressed, and a compressor that passes them on.
+ *
+ * <p>A message is compressed if it has at least 1 KB and shrinks to less than half. Over HTTP, the same holds for the
+ * instance lists of v1, v2 and {@code /v3/client}.
  */
 enum ListCompression {
     NONE,

@@ -22,6 +22,8 @@ import org.slf4j.LoggerFactory;
  * Responses that wait keep their bodies meanwhile, under a limit of their own. {@link StalledReaders} closes connections that keep
  * others waiting.
  *
+ * <p>A connection may have 1MB of large responses unread, or a single one. Its further responses wait.
+ *
  * <p><b>Threading</b>: any thread. The lock guards the waiters and the queued bodies; callbacks run outside it.
  */
 final class OutboundBudget {

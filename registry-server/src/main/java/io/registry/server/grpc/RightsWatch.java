@@ -38,6 +38,9 @@ import org.slf4j.LoggerFactory;
  * <p>A round looks only at API tokens and JWTs. After accounts change or a token ends, every connection is checked twice: it
  * knows only its last caller, and may hold what an earlier one was granted.
  *
+ * <p>The instances of a connection that has already ended stay for the rest of their grace period, even without a
+ * permission.
+ *
  * <p><b>Threading</b>: rounds run on the timer, one at a time.
  */
 final class RightsWatch {

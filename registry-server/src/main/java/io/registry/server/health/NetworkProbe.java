@@ -48,6 +48,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A check connects only to the given address: it follows no redirects, uses no proxy, and closes once it has the
  * status. At most {@value #SOCKETS_MAX} sockets are open; further checks queue.
  *
+ * <p>Readers of the service see why a check failed and its HTTP status, never a header or body of the response.
+ *
  * <p><b>Threading</b>: {@link #after} from any thread; {@link #check} on the probe's thread.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed close needs no handling

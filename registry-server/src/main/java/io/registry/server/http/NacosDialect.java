@@ -7,7 +7,28 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The conventions of Nacos's families of paths, down to the texts that scripts match. */
+/**
+ * The conventions of Nacos's families of paths, down to the texts that scripts match.
+ *
+ * <p>{@code docs/reference/nacos.md} lists the main differences from Nacos. These are the minor ones:
+ *
+ * <ul>
+ *   <li>If nacos-client keeps a refused registration and reconnects, its other registrations and subscriptions return,
+ *       unless the refused one exceeds the size of a gRPC message. With Nacos they may never return.
+ *   <li>A partial update of v3 keeps omitted fields, where Nacos resets them. A lookup of an instance without {@code
+ *       clusterName} searches all clusters, not only {@code DEFAULT}. A heartbeat without a weight registers 1, not 0.
+ *   <li>A switch can be set by the name under which it is read, such as {@code healthCheckEnabled} for {@code check}.
+ *       The server status {@code DOWN} affects all APIs, also v2, and can always be cleared.
+ *   <li>A namespace that has instances or entries is listed even if it was never created, and an update creates it.
+ *   <li>Renaming {@code public} gets 400, and {@code reloadClient} for an unknown connection an error. Nacos reports
+ *       success.
+ *   <li>A boolean is {@code true}, {@code 1}, {@code yes}, {@code on} or their opposite, and other words are rejected.
+ *       Nacos reads {@code 1} as false.
+ *   <li>A {@code pageSize} above 500 gives the whole page, or 400 if that is too large. Some lists of Nacos lower it.
+ *   <li>Publishing an identical entry adds no version. A change of a beta or tag notifies only the listeners whose text
+ *       changes. With a beta, {@code casMd5} is compared with the beta's text; Nacos 2.5.1 ignores it.
+ * </ul>
+ */
 public enum NacosDialect implements Dialect {
     /** {@code /v1/ns}: errors in plain text, and 501 for unknown paths. The service name is checked first. */
     NAMING_V1 {

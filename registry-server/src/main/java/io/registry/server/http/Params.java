@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Values are decoded as UTF-8 and otherwise stored unchanged. Lookups are linear: a request has about ten
  * parameters, and hashing them would cost more.
  *
+ * <p>A value may have 65536 characters. Only the body's size limits {@code content}, {@code Listening-Configs}, {@code
+ * ids}, a login's {@code username}, and the parameters with JSON, which may have 20000 values.
+ *
  * <p><b>Threading</b>: immutable.
  */
 public final class Params {

@@ -38,6 +38,11 @@ import org.slf4j.LoggerFactory;
  * Checks a password by searching for the user's entry and binding as it. Each login has its own connection, and starts
  * at the address that answered last. Every bind is recorded in the {@link PasswordMemory}.
  *
+ * <p>Up to 8 logins are asked about at a time. 32 more wait, and 32 that repeat their credentials; further ones get 503
+ * at once. The responses for one login may have 1 MB.
+ *
+ * <p>Guesses for the password of the bind account never reach the directory, so they cannot lock that account.
+ *
  * <p><b>Threading</b>: thread-safe; blocks a bounded number of callers.
  */
 final class Directory implements LoginSource {

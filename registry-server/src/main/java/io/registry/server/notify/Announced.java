@@ -19,6 +19,11 @@ import java.util.stream.Stream;
  * The problems whose start a target has been sent, and whose end it has not. A chat is told of the services of a Dubbo
  * application together, but each is remembered, so that one which stays down hides no later outage of the others.
  *
+ * <p>Fewer than 100 outages are announced one by one if names are long or there are many targets. A webhook gets the
+ * events of Dubbo's interfaces after those of other services. If the leader fails within a second of a message, the
+ * next leader announces that problem again; if the problem is gone by then, its end is not sent. An outage that is not
+ * yet announced when all members restart at once is never announced.
+ *
  * @param bytesMax for the stored form of the incidents
  */
 record Announced(Target target, List<Incident> incidents, int bytesMax) {

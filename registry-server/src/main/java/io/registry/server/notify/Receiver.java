@@ -25,6 +25,11 @@ import tools.jackson.databind.JsonNode;
 /**
  * Calls a target, and judges its response. It follows no redirect, and bounds the time and size of a response.
  *
+ * <p>DingTalk, Feishu and WeCom must answer with their code of success. If DingTalk or WeCom refuses a text for its
+ * content, it gets only the numbers of the events. For Slack, an HTML page is a failure, and so is JSON that reports
+ * one in {@code ok}, {@code success}, {@code code} or {@code errcode}. Status 410 is retried, although Standard
+ * Webhooks suggests stopping.
+ *
  * <p><b>Threading</b>: the thread of the target's calls, which it blocks.
  */
 final class Receiver {

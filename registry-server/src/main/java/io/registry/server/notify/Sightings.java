@@ -13,6 +13,8 @@ import java.util.stream.Stream;
  * Decides from regular polls which problems have lasted, and which have ended. It counts polls and reads no clock, so a
  * pause of the process is no evidence of either. The polls of a problem add up until it ends, so one that comes and goes
  * lasts too.
+ *
+ * <p>A limit that has had room for a minute and then fills again is announced again, with a new id.
  */
 final class Sightings {
 

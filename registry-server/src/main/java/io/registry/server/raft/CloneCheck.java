@@ -43,6 +43,8 @@ import org.slf4j.LoggerFactory;
  * <p>A copy of the files is detected because the file {@code lock} has another inode number. A clone of a disk keeps
  * that number, and so needs this check.
  *
+ * <p>The line {@code clone-of} in {@code node.properties} holds the finding, and no setting clears it.
+ *
  * <p><b>Threading</b>: thread-safe; blocks.
  */
 final class CloneCheck {

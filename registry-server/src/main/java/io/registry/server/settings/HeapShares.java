@@ -5,7 +5,13 @@ import io.registry.server.http.PageBody;
 import io.registry.server.http.servlet.HttpLimits;
 import io.registry.server.storage.RestoreLimit;
 
-/** How a heap of so many bytes is divided. Each share is a limit and no reservation, so together they exceed the heap. */
+/**
+ * How a heap of so many bytes is divided. Each share is a limit and no reservation, so together they exceed the heap.
+ *
+ * <p>A running member that falls far behind keeps its old state while it loads the leader's. With a full store and a
+ * full history, the two take three quarters of the heap. If that ends the member, its next start succeeds, because a
+ * starting member holds only one state.
+ */
 public record HeapShares(long heapBytes) {
 
     static final int TEXT_BYTES_DEFAULT = 2 << 20;

@@ -9,6 +9,9 @@ import java.util.Optional;
 /**
  * Compares what the whole process needs with what it may have.
  *
+ * <p>The size that it asks for has room for a flood of unread gRPC responses, or for one of incomplete gRPC messages,
+ * which can take twice their limit. Both at once, beside a full heap, need another 100MB.
+ *
  * @param limitBytes the memory limit of the container, or else the memory of the host
  */
 public record ProcessMemory(HeapShares heap, long limitBytes) {

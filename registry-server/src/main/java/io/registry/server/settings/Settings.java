@@ -59,6 +59,10 @@ import org.springframework.util.unit.DataSize;
  * <p>It takes the place of Spring's {@code Binder}, whose errors quote values, and which accepts fewer spellings of a
  * variable. An unknown name fails the start in a file, but only warns in the environment.
  *
+ * <p>An error shows no secret, no value of an unknown name, and no text of a line with wrong syntax. A value that
+ * includes the line of a secret fails the start; the usual causes are a lost line break, and a backslash at the end of
+ * a line.
+ *
  * <p><b>Threading</b>: one thread, at the start.
  */
 public final class Settings {

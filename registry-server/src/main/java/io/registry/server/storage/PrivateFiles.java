@@ -25,6 +25,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Restricts files and directories to the process's user regardless of the umask, because they hold password hashes and
  * signing keys. File systems without POSIX permissions use their defaults.
+ *
+ * <p>An existing data directory is restricted too. If that is not safe, a warning is logged.
  */
 public final class PrivateFiles {
 

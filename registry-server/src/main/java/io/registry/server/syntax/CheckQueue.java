@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
  * Runs syntax checks one at a time, which bounds their memory. A check can take seconds, so callers with different
  * rights get queues of their own.
  *
+ * <p>Up to eight checks wait, for at most 3 s. Further ones are refused.
+ *
  * <p><b>Threading</b>: thread-safe; blocks.
  */
 public final class CheckQueue {

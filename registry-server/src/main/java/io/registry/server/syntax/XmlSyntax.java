@@ -18,7 +18,11 @@ import org.xml.sax.SAXParseException;
 import org.xml.sax.XMLReader;
 import org.xml.sax.ext.DefaultHandler2;
 
-/** Checks that XML is well-formed. A document may name a DTD or an external entity, but neither is ever read. */
+/**
+ * Checks that XML is well-formed. A document may name a DTD or an external entity, but neither is ever read.
+ *
+ * <p>A document may declare 500 entities and attributes.
+ */
 final class XmlSyntax extends DefaultHandler2 {
     private static final int LOOKAHEAD = 64;
     private static final int DEPTH_MAX = 500;

@@ -46,6 +46,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Executes the requests of connected clients.
  *
+ * <p>If a client that has reconnected replaces a batch before it has registered that batch again, the instances that it
+ * leaves out stay until the period of the old connection is over. nacos-client sends {@code batchDeregisterInstance} as
+ * such a replacement.
+ *
  * <p><b>Threading</b>: any thread. A stage completes after its turn on the loop; if the loop is idle, before the call
  * returns.
  *

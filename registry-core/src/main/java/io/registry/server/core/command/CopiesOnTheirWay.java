@@ -12,6 +12,9 @@ import java.util.Deque;
  * <p>No member knows that figure. Each assumes that every other has as much on its way as it has itself. Of three members,
  * each thus takes a third of the free room before it waits for the others to acknowledge that.
  *
+ * <p>While a member copies hundreds of megabytes of one client's instances to the others, its other registrations reach
+ * them seconds late.
+ *
  * <p><b>Threading</b>: on the loop only.
  */
 final class CopiesOnTheirWay {

@@ -28,6 +28,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The first repetition of an instance is a reconnect, and is never refused. Copies from other members do not come here.
  *
+ * <p>Separately, the registrations over gRPC that wait for the loop may take a tenth of the heap. One always passes.
+ *
  * <p><b>Threading</b>: on the loop, except {@link #admitPersistent}.
  */
 final class HeapAdmission {

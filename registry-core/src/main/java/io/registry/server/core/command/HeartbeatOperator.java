@@ -31,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  * is responsible for all of them, and chooses among them in {@link #clientOf}. So an instance that is alone at its
  * address is stored as every version stores it.
  *
+ * <p>Heartbeats are ignored for 5 s after a deregistration. If workers share an address and one of them deregisters it,
+ * as in {@code pm2 reload}, the address is therefore missing for up to two heartbeats.
+ *
  * <p><b>Threading</b>: on the loop, unless noted.
  */
 public final class HeartbeatOperator {

@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Which entries are generated also decides which versions every member drops, from {@code HistoryRules.LEVEL_12} on. So
  * those answers must never change; other names need new rules.
+ *
+ * <p>The revisions of Dubbo 2.7 have groups in upper case, and do not count as generated entries.
  */
 public final class Dubbo {
 

@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>From feature level 14, it leaves out the entries that Dubbo generates, since they describe the running processes.
  *
+ * <p>A version has the time of the member that took the change. A wrong clock is noticed only while that time lies in
+ * the future, or if a later version of the entry has an earlier time.
+ *
  * @param steps in key order
  * @param incomplete the entries whose state at that time is no longer known, or was dated by a wrong clock, in key order; they stay as they are.
  *     Dubbo's definitions among them are not listed, since no call depends on them

@@ -10,6 +10,11 @@ import java.util.concurrent.locks.ReentrantLock;
  * has thrown again every 5 s, and each such call makes Spring Cloud Alibaba read some or all of its entries. So the blame
  * goes to all entries that have changed since the connection was last calm. All times are monotonic milliseconds.
  *
+ * <p>Retries show about 10 s after a change. The reads of an entry that was being polled before the change are ignored.
+ * After a reconnect, retries look like such polling, so the listener counts as having received the text until the
+ * application has recovered. An application that begins to poll at a change, reads in bursts, or has several slow
+ * listeners that read again, can be mistaken for one that retries.
+ *
  * <p><b>Threading</b>: thread-safe. Reads are counted on the threads that serve them.
  */
 public final class Rereads {

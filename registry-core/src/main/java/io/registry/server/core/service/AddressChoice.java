@@ -28,6 +28,9 @@ import java.util.function.Predicate;
  *       moved away then. A copy from another framework adds its {@link MirroredKeys}.
  * </ol>
  *
+ * <p>A new process also shows the metadata that a dead one has registered at its address with another framework, until
+ * that expires. With Eureka, that takes 90 s.
+ *
  * <p><b>Threading</b>: one thread.
  */
 final class AddressChoice {

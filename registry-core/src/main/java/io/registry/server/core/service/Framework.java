@@ -18,6 +18,11 @@ import java.util.stream.Stream;
  *
  * <p>If several set one key, the later constant wins. Eureka's consumers get their own registration anyway, and Dubbo's
  * cannot call a provider whose generated values are replaced.
+ *
+ * <p>An address that Dubbo shares with another Nacos client always has the key {@code preserved.register.source}. An
+ * unhealthy registration does not count beside a healthy one, and mass-loss protection retains only the one that was
+ * lost last. The limit on metadata applies to each registration, so a mirror sends only one framework's if the sum is
+ * rejected.
  */
 public enum Framework {
     EUREKA,

@@ -49,6 +49,9 @@ import org.pcollections.TreePMap;
  * <p><b>Bounds</b>: see {@link ServiceLosses} and {@link MassLossConfig#rememberedMax}. Instances above them are
  * removed at once.
  *
+ * <p>Replacements at new addresses count as recovery. By default, losses count together within 20 s for Nacos's HTTP
+ * clients, and within 45 s for Eureka's.
+ *
  * <p><b>Threading</b>: on the loop, except the metrics.
  */
 public final class MassLossProtection {

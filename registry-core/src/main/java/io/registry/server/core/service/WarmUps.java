@@ -25,6 +25,10 @@ import org.pcollections.TreePMap;
  * Decides which instances are new, and raises their weight in steps. Nothing is replicated: each member does so for the
  * instances that it sees arrive. Services without {@code warmUpSeconds} never get here.
  *
+ * <p>A member that has just started gives all loaded instances their full weight. Until a warm-up ends, a registration
+ * or update that writes back the current or previous scaled weight succeeds, and leaves the real weight unchanged. An
+ * override, or a {@code PATCH} with only the weight, sets exactly that number.
+ *
  * <p><b>Threading</b>: on the loop only.
  */
 final class WarmUps {

@@ -37,6 +37,9 @@ import org.jspecify.annotations.Nullable;
  * Makes a way back reach Nacos's clients. Once a listener of nacos-client has thrown, it is not called for the text that it
  * had before, and Spring Cloud Alibaba keeps the bad values. So an {@link Interim} text is written first.
  *
+ * <p>The second write always waits 10 s if nacos-client 2.0 to 2.2 listens, because that confirms too early. If neither
+ * type nor extension names a format, the first line must look like one that can be healed.
+ *
  * <p><b>Threading</b>: blocks a Tomcat thread until the first write commits. The wait and the second write hold no thread.
  */
 final class Healing {

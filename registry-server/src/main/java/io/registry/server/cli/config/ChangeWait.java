@@ -24,7 +24,12 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The options {@code --wait} and {@code --timeout}: waits until the listeners have shown what they make of a change. */
+/**
+ * The options {@code --wait} and {@code --timeout}: waits until the listeners have shown what they make of a change.
+ *
+ * <p>A long poll outlives its process by up to 30 s. A process that restarts at the same address within the wait counts
+ * as present.
+ */
 final class ChangeWait {
 
     private static final Duration GAP = Duration.ofMillis(150);

@@ -32,6 +32,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The files {@code GROUP/dataId} of a directory, with the details that the metadata of an export gives them. The files
  * of a directory that is one group have such names too.
+ *
+ * <p>If a pull could not write an entry, a comment in the metadata names it, and pruning spares it on every system. If
+ * an older file has stayed and differs from that entry, it is refused unless it is a link, until the next pull or the
+ * removal of the comment. On Windows and macOS, pruning also spares an entry if a file has its name in another case.
  */
 final class Folder {
 

@@ -6,6 +6,11 @@ import java.util.regex.Pattern;
 /**
  * Spells a group or data id so that Windows takes it as the name of a file. Windows refuses a colon and the names of its
  * devices, and drops a final dot. The spelling is percent-encoding, which is unambiguous because no name has a percent sign.
+ *
+ * <p>The devices are {@code con}, {@code prn}, {@code aux}, {@code nul}, {@code com0} to {@code com9} and {@code lpt0}
+ * to {@code lpt9}, alone or before a dot. So {@code aux.yaml} becomes {@code %61ux.yaml}, and {@code notes.} becomes
+ * {@code notes%2E}. Outside Windows, a pull writes the plain name and warns, unless the file is portable already. An
+ * entry with a file in each spelling is an error.
  */
 final class PortableNames {
 

@@ -17,6 +17,10 @@ import java.util.function.Predicate;
 /**
  * Reads the statements of a dump into {@link Table}s. It refuses a statement that it does not know, and one whose effect
  * on a table of Nacos it cannot tell.
+ *
+ * <p>A text is taken as the client {@code mysql} would store it, so an unescaped CR LF becomes LF. A cut between two
+ * statements shows only in a transaction, under {@code LOCK TABLES}, or if the dump saves {@code @OLD_SQL_MODE}, as
+ * {@code mysqldump} does. What is copied takes about 2.5 KB of heap for each entry, beside its text.
  */
 final class Statements {
 

@@ -23,6 +23,8 @@ import tools.jackson.databind.JsonNode;
 /**
  * The streams, environment and clock of a command. Output is UTF-8 in any locale, except on a console of Windows.
  *
+ * <p>From Java 19 on, such a console gets its code page only if neither input nor output is redirected.
+ *
  * @param attached the streams that are a terminal
  */
 public record Terminal(

@@ -29,7 +29,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** What a Nacos would show that runs on the database of a dump. */
+/**
+ * What a Nacos would show that runs on the database of a dump.
+ *
+ * <p>An entry with both an empty {@code tenant_id} and {@code public} is taken once: from {@code public} if Nacos 3 has
+ * copied rows between the two, and otherwise from the empty one. An {@code md5} that differs from the text only gets a
+ * note.
+ */
 final class DumpInventory implements Inventory {
 
     /** Nacos 3 keeps the default namespace under both of its spellings, and names this author in the copies. */

@@ -19,6 +19,9 @@ import java.util.function.Predicate;
  * written; one that an interruption loses is set by the next run, which finds the item equal. Where the server cannot
  * keep them, they last as long as the command.
  *
+ * <p>If data was imported without marks, equal items get them, except overrides, which must be removed by hand. What
+ * was deleted before that is copied again.
+ *
  * <p><b>Threading</b>: thread-safe, if one thread at a time works on an item.
  */
 final class Marks {

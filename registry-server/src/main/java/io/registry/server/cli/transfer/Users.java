@@ -26,7 +26,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
-/** Copies users with the hashes of their passwords, then their roles, then the permissions of the roles. */
+/**
+ * Copies users with the hashes of their passwords, then their roles, then the permissions of the roles.
+ *
+ * <p>Nacos keeps the roles of deleted users, and the permissions of roles that nobody has. These grant nothing, like
+ * permissions that can match nothing here, so they are left out with a note, and do not change the exit status.
+ */
 record Users(Inventory source, RemoteServer target, Pass pass) {
 
     /** The target computes a hash for each user, and logins wait for the same processors. */

@@ -9,6 +9,8 @@ import java.util.concurrent.locks.ReentrantLock;
  * Limits the threads that wait for a full socket. Beyond the limit, the reader that has kept its thread waiting longest
  * is cut off. One that reads, such as the download of a backup, begins a new wait with each write.
  *
+ * <p>Clients share 200 threads, of which 50 may wait like this.
+ *
  * <p><b>Threading</b>: thread-safe; the lock guards the map.
  */
 final class BlockedWrites {

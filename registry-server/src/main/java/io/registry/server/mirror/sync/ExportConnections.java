@@ -20,6 +20,9 @@ import org.slf4j.LoggerFactory;
  * <p>A connection is <i>retired</i> when its services outgrow it, or when only its end can withdraw a copy. It stays open
  * until they have been exported over others, so that consumers see no gap.
  *
+ * <p>If the other side refuses a deregistration for 30 s, all exports of that service are removed. If a Nacos node
+ * refuses new connections for 10 s, exports are missing until the member has moved to another node.
+ *
  * <p>Times are monotonic. <b>Threading</b>: on the client loop.
  */
 final class ExportConnections {

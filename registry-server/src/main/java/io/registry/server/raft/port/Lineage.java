@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
  * entries in the place of those that the rest still has, even under the same terms. Raft assumes that this never happens,
  * so members compare their lineages before they talk.
  *
+ * <p>A revert is detected within the last 32 terms, unless the differing entries have been compacted. Otherwise the
+ * later log wins.
+ *
  * @param terms the oldest first
  */
 public record Lineage(List<Term> terms) {

@@ -17,7 +17,12 @@ import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.security.crypto.encrypt.TextEncryptor;
 
-/** Decrypts <code>{cipher}</code> values as Spring Cloud does at a start. Needs spring-cloud-context. */
+/**
+ * Decrypts <code>{cipher}</code> values as Spring Cloud does at a start. Needs spring-cloud-context.
+ *
+ * <p>If another library rewrites values by wrapping the property sources, a change of an entry with such values is
+ * rejected until a restart. The first such value of an entry reaches beans as written.
+ */
 final class Decryption {
 
     private static final String SOURCE = AbstractEnvironmentDecrypt.DECRYPTED_PROPERTY_SOURCE_NAME;

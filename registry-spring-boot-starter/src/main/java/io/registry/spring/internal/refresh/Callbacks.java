@@ -34,6 +34,11 @@ import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
  *
  * <p>A <i>resource</i> is an executor, a thread, a timer, a {@code Lifecycle}, or an object with {@code close()} or
  * {@code shutdown()}. A bean that is itself a resource follows if its own callbacks close and rebuild what it holds.
+ *
+ * <p>A bean gets both callbacks or neither, and the starter closes nothing inside it.
+ *
+ * <p>These rules miss callbacks that close something through a static method, or allow their tasks too little time to
+ * finish. Such a bean must be listed as never refreshable.
  */
 final class Callbacks {
 

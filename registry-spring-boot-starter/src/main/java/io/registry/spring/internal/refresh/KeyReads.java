@@ -19,6 +19,8 @@ import org.springframework.core.env.MutablePropertySources;
 /**
  * Records the keys that the creation of each singleton reads, whether by {@code @Value} or from the environment.
  *
+ * <p>Values from static holders, or from iterating the property sources, are not tracked.
+ *
  * <p><b>Threading</b>: thread-safe.
  */
 public final class KeyReads implements InstantiationAwareBeanPostProcessor {

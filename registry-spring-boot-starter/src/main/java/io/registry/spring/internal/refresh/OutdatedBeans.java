@@ -16,6 +16,8 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyN
 /**
  * The beans that wait for a restart. A bean leaves the list when its keys are back at the values that it runs with.
  *
+ * <p>The list can also name a bean that has followed, such as a gateway's {@code globalCorsProperties}.
+ *
  * <p><b>Threading</b>: one change at a time.
  */
 public final class OutdatedBeans {

@@ -43,6 +43,8 @@ import org.springframework.util.ClassUtils;
  * <p>A twin that is {@code AutoCloseable} is then closed, unless the bean has {@code destroyMethod = ""} or that could
  * close something shared.
  *
+ * <p>Binding the twin also sets static fields, even to values that are later rejected.
+ *
  * <p><b>Threading</b>: one change at a time.
  */
 final class PropertiesBeans {

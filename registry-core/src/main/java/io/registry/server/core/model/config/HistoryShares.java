@@ -36,6 +36,8 @@ import org.pcollections.TreePSet;
  * namespace. Another namespace counts toward that quarter with at most an eighth, however much it deletes. A namespace
  * also keeps its deleted entries while they take less than a quarter of the average of the namespaces that have any.
  *
+ * <p>The version of a new change stays, unless it is too large for the share of its namespace.
+ *
  * @param sortedBy the rules that give each entry its kind; levels 12 and 13 give the same
  * @param pools none is empty
  */
