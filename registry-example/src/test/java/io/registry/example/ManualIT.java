@@ -57,6 +57,8 @@ class ManualIT {
 
     static void follow(ShellExample example, String serverAddr, Path directory)
             throws IOException, InterruptedException {
+        // The guide to access control asks its reader to save this file.
+        Files.writeString(directory.resolve("shop.password"), "not-a-real-password");
         List<String> command = example.commandFor(serverAddr);
         if (example.reads()) {
             // The history, for one, learns of a write after its response.

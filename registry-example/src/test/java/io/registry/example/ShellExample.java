@@ -23,7 +23,7 @@ record ShellExample(String place, String command, String output) {
 
     /** None of these commands starts a server or calls a second one. */
     private static final Pattern OWN = Pattern.compile(
-            "\\$ bin/registry (config|token|drain|undrain|disable|enable|zone|traffic) (?!.*--server).*");
+            "\\$ bin/registry (config|user|role|permission|token|drain|undrain|disable|enable|zone|traffic) (?!.*--server).*");
 
     /** None of these options can send a request elsewhere. */
     private static final Set<String> FLAGS = Set.of("-NG");
