@@ -108,7 +108,6 @@ class ProductionIT {
         stopAMember();
         useRemoteMetadata();
         tryARestore();
-        page.next("backups/").runOn(own);
 
         page.assertFinished();
         assertUsersStayInTheirBounds();
@@ -171,13 +170,14 @@ class ProductionIT {
         page.next("registry status").awaitOn(own);
     }
 
+    /** The page has no such step, but its cluster must keep serving. The entry ends with the text that it had. */
     private void stopAMember() throws IOException {
         applications.run("(until [ -e enough ]; do %s; echo; %s; echo; sleep 0.5; done > calls 2>&1) & calls=$!"
                 .formatted(CALL_SPRING, CALL_DUBBO));
         await(applications, "cat calls", STOCK);
-        page.next("systemctl stop").runOn(members[0]);
-        page.next("config put").runOn(own);
-        page.next("registry status").awaitOn(own);
+        members[0].run("systemctl stop registry");
+        own.run("registry config put greeter.properties --text greeting=welcome");
+        await(own, "registry status", "Member 10.0.0.1:8848 is unreachable");
         await(applications, "cat calls", "welcome");
         await(prometheus, query("ALERTS{instance=\"10.0.0.1:8848\"}"), "RegistryDown");
         assertThat(applications.run("touch enough; wait $calls; cat calls").lines())
@@ -190,10 +190,11 @@ class ProductionIT {
         startDubbo();
         assertNothingWasDenied(MEMBERS.subList(1, MEMBERS.size()));
 
-        page.next("systemctl start").runOn(members[0]);
+        members[0].run("systemctl start registry");
         await(prometheus, query("sum(up{job=\"registry\"}) + sum(registry_ready)"), "=> 6 @");
         await(own, "registry status", "nothing is wrong");
         await(prometheus, query("absent(ALERTS)"), "=> 1 @");
+        own.run("registry config put greeter.properties --text greeting=hello");
     }
 
     /** The reference names the two further permissions. */
@@ -251,9 +252,10 @@ class ProductionIT {
     }
 
     private void assertAForgottenCaFileExposesNothing() {
+        own.run("registry backup saved.backup");
         Wiretap wiretap = new Wiretap(network, "forgotten");
         for (String command :
-                List.of("status", "restore backups/*", "user password shop --password-file shop.password")) {
+                List.of("status", "restore saved.backup", "user password shop --password-file shop.password")) {
             assertThat(own.run("env -u REGISTRY_CLI_CA_FILE registry " + command + " 2>&1 || true"))
                     .contains("the port requires TLS", "--ca-file");
         }
