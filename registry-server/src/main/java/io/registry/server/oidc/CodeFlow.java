@@ -45,6 +45,8 @@ import org.slf4j.LoggerFactory;
  * The authorization code flow with PKCE. The {@code state}, the {@code nonce} and the code verifier are digests of one
  * random secret that only the browser keeps, so any member can finish what another has begun.
  *
+ * <p>The provider is asked about up to 8 logins at a time. 16 callbacks wait, and further ones get 503 at once.
+ *
  * <p><b>Threading</b>: thread-safe; blocks a bounded number of callers.
  */
 final class CodeFlow {

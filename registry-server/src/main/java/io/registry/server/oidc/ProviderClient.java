@@ -19,9 +19,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends Nimbus's requests with the JDK's client. Nimbus's own sender reads a body of any size and times each read by itself.
  *
- * <p>Up to 8 logins are asked about at a time. 16 callbacks wait, and 16 calls for keys; further ones get 503 at once.
- * A response may have 512 KB.
- *
  * <p><b>Threading</b>: thread-safe; blocks.
  */
 final class ProviderClient {
