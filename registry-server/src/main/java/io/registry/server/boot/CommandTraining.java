@@ -77,9 +77,7 @@ public final class CommandTraining {
     }
 
     private static void inBackground(Runnable work) {
-        Thread thread = new Thread(work, "stand-in");
-        thread.setDaemon(true);
-        thread.start();
+        NodeThreads.daemon("stand-in").newThread(work).start();
     }
 
     private static void accept(ServerSocket port) {

@@ -3,6 +3,7 @@ package io.registry.server.api.naming;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.registry.api.model.ServiceKey;
 import io.registry.proto.json.Utf8Json;
+import io.registry.server.core.member.SubscriptionFilter;
 import io.registry.server.core.model.naming.ClusterConfig;
 import io.registry.server.core.model.naming.Selector;
 import io.registry.server.core.query.Discovery;
@@ -154,9 +155,7 @@ final class AdminServiceRoutes {
     }
 
     private Operation subscribersOperation() {
-        return Operation.of(
-                        "Lists the subscribers of the services whose group and name contain the given ones.",
-                        this::subscribers)
+        return Operation.of("Lists the subscribers of a service.", this::subscribers)
                 .params(ServiceNames.SERVICE, SubscriberList.EVERYWHERE, PAGING)
                 .returns(Page.class, SubscriberRow.class);
     }
@@ -165,8 +164,8 @@ final class AdminServiceRoutes {
         Params params = call.params();
         ServiceKey service = params.get(ServiceNames.SERVICE);
         Paging paging = params.get(PAGING);
-        SubscriberList.Found found =
-                call.await(subscribers.page(service, params.get(SubscriberList.EVERYWHERE), paging));
+        SubscriberList.Found found = call.await(
+                subscribers.page(SubscriptionFilter.of(service), params.get(SubscriberList.EVERYWHERE), paging));
         return RecordJson.success(found.page().map(AdminServiceRoutes::subscriber), found.unreachable());
     }
 

@@ -61,14 +61,13 @@ public final class SubscriberList {
     }
 
     /**
-     * Returns the subscribers of the services whose group and name contain those of the given one.
+     * Returns the subscribers of the wanted services.
      *
      * @param everywhere whether those of the other members are wanted, too
      */
-    CompletionStage<Found> page(ServiceKey wanted, boolean everywhere, Paging paging) {
+    CompletionStage<Found> page(SubscriptionFilter wanted, boolean everywhere, Paging paging) {
         Rows rows = new Rows(paging);
-        return search.find(SubscriptionFilter.containing(wanted), everywhere, rows)
-                .thenApply(unreachable -> new Found(rows.page(), unreachable));
+        return search.find(wanted, everywhere, rows).thenApply(unreachable -> new Found(rows.page(), unreachable));
     }
 
     /** Counts all rows, and keeps those of the page. */

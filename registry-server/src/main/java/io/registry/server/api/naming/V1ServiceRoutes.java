@@ -7,6 +7,7 @@ import io.registry.api.model.ServiceKey;
 import io.registry.proto.json.Utf8Json;
 import io.registry.server.auth.Glob;
 import io.registry.server.core.command.ServiceOperator;
+import io.registry.server.core.member.SubscriptionFilter;
 import io.registry.server.core.model.naming.Selector;
 import io.registry.server.core.model.naming.ServiceMetadata;
 import io.registry.server.core.query.Discovery;
@@ -269,7 +270,7 @@ public final class V1ServiceRoutes {
     private Response subscribers(HttpCall call) {
         Params params = call.params();
         SubscriberList.Found found = call.await(subscribers.page(
-                params.get(ServiceParams.V1_SERVICE),
+                SubscriptionFilter.containing(params.get(ServiceParams.V1_SERVICE)),
                 params.get(SubscriberList.EVERYWHERE),
                 params.get(SUBSCRIBER_PAGING)));
         Page<V1Subscriber> page = found.page().map(V1ServiceRoutes::subscriber);

@@ -92,7 +92,7 @@ class SubscriberListTest {
     }
 
     private SubscriberList.Found page(String part, boolean everywhere, int page, int size) {
-        return list.page(service(part), everywhere, new Paging(page, size))
+        return list.page(SubscriptionFilter.containing(service(part)), everywhere, new Paging(page, size))
                 .toCompletableFuture()
                 .join();
     }

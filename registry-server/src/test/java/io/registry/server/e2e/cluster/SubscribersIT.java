@@ -72,6 +72,18 @@ class SubscribersIT {
                         .contains("\"addrStr\":\"127.0.0.1\"", "\"port\":0,", "\"count\":3}")
                         .doesNotContain("unreachable");
             }
+            Http any = cluster.node(0).http();
+            assertThat(all(
+                            APP,
+                            any.get("/v1/ns/service/subscribers", "serviceName", "order")
+                                    .ok()))
+                    .as("Nacos matches a part of the name only in its first API")
+                    .hasSize(3);
+            assertThat(all(
+                            APP,
+                            any.get("/v3/admin/ns/service/subscribers", "serviceName", "order")
+                                    .ok()))
+                    .isEmpty();
             oneMemberAlone(cluster);
             connections(cluster);
 
