@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * Bounds the calls that each caller has in progress, for each {@link Cost}. Further ones wait without a thread, for a
  * bounded time and in bounded memory, and are then refused.
  *
+ * <p>A short call that finds no memory to wait in runs at once, and the next ones queue for Tomcat's threads. So many at a
+ * time come from the applications behind a proxy.
+ *
  * <p><b>Threading</b>: thread-safe, and never blocks.
  */
 public final class Permits {
@@ -39,6 +42,9 @@ public final class Permits {
 
     /** Tomcat's buffers for a connection with an open request. */
     private static final int REQUEST_BYTES = 84 * 1024;
+
+    /** The body of a heartbeat, a registration, a login or a usual entry fits. */
+    private static final int SHORT_BODY_BYTES = 16 * 1024;
 
     /** A caller with more waiting calls leaves the last of the room to the others. */
     private static final int FEW_WAITING = 16;
@@ -73,8 +79,7 @@ public final class Permits {
     public Permit request(Cost cost, Origin caller, int bodyBytes) {
         Permit permit = new Permit(cost, caller);
         if (!permit.outcome.isDone()) {
-            // A body is kept as bytes, and as the parameters that were read from it.
-            permit.await(REQUEST_BYTES + 2L * bodyBytes);
+            permit.await(bodyBytes);
         }
         return permit;
     }
@@ -123,14 +128,17 @@ public final class Permits {
             }
         }
 
-        private void await(long memory) {
+        private void await(int bodyBytes) {
+            // A body is kept as bytes, and as the parameters that were read from it.
+            long memory = REQUEST_BYTES + 2L * bodyBytes;
             bytes.set(memory);
             long before = waitingBytes.getAndAdd(memory);
             boolean fits = turn.ownWaiting() < FEW_WAITING
                     ? before == 0 || before + memory <= waitingBytesMax
                     : before + memory <= waitingBytesMax / 8 * 7 && !isPortFull.getAsBoolean();
             if (!fits) {
-                outcome.complete(refuse());
+                close();
+                outcome.complete(cost.isScan() || bodyBytes > SHORT_BODY_BYTES ? refuse() : null);
                 return;
             }
             long began = nanos.getAsLong();

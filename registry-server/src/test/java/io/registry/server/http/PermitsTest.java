@@ -23,6 +23,7 @@ class PermitsTest {
     private static final Origin OTHER = Origin.of(Origin.Protocol.HTTP, "127.0.0.8");
 
     private static final long ROOM = 170L << 20;
+    private static final int LONG_BODY = 20_000;
 
     private final CoreFixture core = new CoreFixture();
     private final HeldBack heldBack = new HeldBack("here", core.time);
@@ -30,10 +31,10 @@ class PermitsTest {
     private final Permits permits = new Permits(3, ROOM, () -> isPortFull, heldBack, System::nanoTime);
 
     @Test
-    void aColdStartBehindOneAddressIsServedInOrder() {
-        List<Permit> calls = request(1_800, Cost.SMALL, POLLER);
+    void aColdStartBehindOneAddressIsServedEvenBeyondTheRoomForWaiting() {
+        List<Permit> calls = request(3_000, Cost.SMALL, POLLER);
 
-        assertThat(calls).filteredOn(PermitsTest::runs).hasSize(100);
+        assertThat(calls.subList(0, 1_800)).filteredOn(PermitsTest::runs).hasSize(100);
         for (Permit call : calls) {
             assertThat(runs(call)).isTrue();
             call.close();
@@ -74,12 +75,12 @@ class PermitsTest {
     void aCallerThatFillsTheRoomIsRefusedAndNamedWhileOthersMayStillWait() {
         List<Permit> flood = request(2_000, Cost.SMALL, POLLER);
 
-        assertThatThrownBy(flood.get(1_999)::check)
+        assertThatThrownBy(permits.request(Cost.SMALL, POLLER, LONG_BODY)::check)
                 .hasMessage("requests of this caller in progress: 1913 (expected: fewer at a time, try again later)");
         assertThat(request(10, Cost.SCAN, OTHER).get(9).outcome()).isNotDone();
         for (int second = 0; second < 10; second++) {
             core.time.advance(Duration.ofSeconds(1));
-            permits.request(Cost.SMALL, POLLER, 0).close();
+            permits.request(Cost.SMALL, POLLER, LONG_BODY).close();
         }
         List<Problem> found = new ArrayList<>();
         heldBack.collect(found::add);
@@ -99,7 +100,7 @@ class PermitsTest {
 
         isPortFull = true;
 
-        assertThatThrownBy(request(20, Cost.SMALL, POLLER).get(19)::check).hasMessageContaining("this caller");
+        assertThatThrownBy(request(20, Cost.SCAN, POLLER).get(19)::check).hasMessageContaining("this caller");
     }
 
     @Test
