@@ -321,6 +321,10 @@ public final class ApiServlet extends HttpServlet {
         } catch (RuntimeException e) {
             log.error("request failed, answered with 500: {} {}", exchange.method(), exchange.path, e);
             response = exchange.dialect().error(ErrorCode.INTERNAL, "server error");
+        } catch (Error e) {
+            // The server survives a stack overflow, which Tomcat answers.
+            exchange.release();
+            throw e;
         } finally {
             exchange.call = null;
         }
@@ -382,7 +386,8 @@ public final class ApiServlet extends HttpServlet {
         Permits.Permit permit = capacity.permits().request(cost, call.origin(), body.length);
         exchange.permit = permit;
         exchange.isUrgent = cost.isUrgent();
-        if (permit.outcome().isDone()) {
+        // Tomcat may drop the task that resumes a stream of HTTP/2 after its reset, so that waits on its thread.
+        if (permit.outcome().isDone() || UnreadBodies.isHttp2(exchange.request)) {
             return handle(exchange, route, call, cost, permit);
         }
         exchange.copyHeaders();

@@ -78,7 +78,8 @@ final class ResponseWriter implements WriteListener {
                 write(response, servlet);
             }
         } finally {
-            if (!goesOn) {
+            // The listener of an HTTP/2 stream that is reset may never be called.
+            if (!goesOn || UnreadBodies.isHttp2(request)) {
                 written.run();
             }
         }

@@ -55,7 +55,7 @@ public final class UnreadBodies extends ValveBase {
     }
 
     /** A request that cannot be parsed has no protocol. */
-    private static boolean isHttp2(HttpServletRequest request) {
+    static boolean isHttp2(HttpServletRequest request) {
         return "HTTP/2.0".equals(request.getProtocol());
     }
 

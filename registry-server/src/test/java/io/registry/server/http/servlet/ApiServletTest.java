@@ -171,6 +171,9 @@ class ApiServletTest {
                 .get("/ns/break", of(call -> {
                     throw new IllegalStateException("secret");
                 }))
+                .get("/ns/overflow", of(call -> {
+                    throw new StackOverflowError();
+                }))
                 .get("/ns/lines", Operation.stream("A test.", (request, response) -> {
                     new LineStream(request, response, LINES).start(broken, broken);
                     return null;
@@ -260,6 +263,13 @@ class ApiServletTest {
         Http.Response response = send(method, path, contentType, body);
         String type = response.headers().firstValue("Content-Type").orElse("none");
         return response.statusCode() + " " + type + " " + response.body();
+    }
+
+    @Test
+    void aHandlerThatOverflowsItsStackGivesItsPermitBack() {
+        for (int call = 0; call <= 100; call++) {
+            send("GET", "/v2/ns/overflow", "", "").expect(500);
+        }
     }
 
     @Test
