@@ -130,7 +130,13 @@ final class ReplicatedState {
                 local.ports(peers, jitter()),
                 local.replicas());
         sampler = new DistroSampler(loop, distro, local.clock());
-        members = new Members(raft.membership(), peers, sampler::isDown, new PeerJson(), threads.clusterCalls());
+        members = new Members(
+                raft.membership(),
+                peers,
+                sampler::isDown,
+                new PeerJson(),
+                threads.clusterCalls(),
+                threads.pool("registry-urgent-calls", 2));
         clocks = new MajorityClock(members, local.clock()::wallMillis);
         snapshot = new WarmRestart(
                 properties.dataDir(),

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,11 +69,29 @@ public final class ClusterCalls {
     public <A, R> Function<A, Results<R>> define(
             String name, Class<A> argumentType, Class<R> resultType, Function<A, R> local) {
         PeerCall<A, Timed> call = PeerCall.json(name, argumentType, Timed.class);
-        members.handle(call, argument -> {
+        members.handle(call, timed(local));
+        return everywhere(call, resultType, local);
+    }
+
+    /** Like the other form, but an urgent call waits for no scan on the other members. */
+    <A, R> Function<A, Results<R>> define(
+            String name, Class<A> argumentType, Class<R> resultType, Function<A, R> local, Predicate<A> isUrgent) {
+        PeerCall<A, Timed> call = PeerCall.json(name, argumentType, Timed.class);
+        members.handle(call, timed(local), isUrgent);
+        return everywhere(call, resultType, local);
+    }
+
+    private static <A> Function<A, Timed> timed(Function<A, ?> local) {
+        return argument -> {
             long before = cpuNanos();
             JsonNode result = RecordJson.MAPPER.valueToTree(local.apply(argument));
             return new Timed(result, cpuNanos() - before);
-        });
+        };
+    }
+
+    private <A, R> Function<A, Results<R>> everywhere(
+            PeerCall<A, Timed> call, Class<R> resultType, Function<A, R> local) {
+        String name = call.name();
         return argument -> {
             Map<String, CompletableFuture<MemberResult<Supplier<Timed>>>> asked = new TreeMap<>();
             for (ClusterMember member : members.membership().others()) {

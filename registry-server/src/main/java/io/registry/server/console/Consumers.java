@@ -246,7 +246,8 @@ final class Consumers {
         this.cluster = cluster;
         this.reconnects = reconnects;
         this.nanos = nanos;
-        parts = cluster.define("consumers", Query.class, Part.class, query -> new Scan(query).run());
+        parts = cluster.define(
+                "consumers", Query.class, Part.class, query -> new Scan(query).run(), Query::holdersOnly);
         applications = cluster.define("applications", SearchTerms.class, Names.class, this::localApplications);
     }
 

@@ -17,6 +17,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,20 +41,26 @@ public final class Members implements PeerCalls.Answers {
     private final Function<NodeId, CompletableFuture<Boolean>> isDown;
     private final PeerCall.Json json;
     private final Executor workers;
+    private final Executor urgentWorkers;
     private final Map<String, Function<PeerCommand, CompletableFuture<byte[]>>> handlers = new ConcurrentHashMap<>();
 
-    /** {@code workers} run the handlers that may block, and must reject what exceeds a bounded queue. */
+    /**
+     * {@code workers} run the handlers that may block, and must reject what exceeds a bounded queue. {@code urgentWorkers}
+     * queue all that the peers may have in flight.
+     */
     public Members(
             Membership membership,
             PeerCalls peers,
             Function<NodeId, CompletableFuture<Boolean>> isDown,
             PeerCall.Json json,
-            Executor workers) {
+            Executor workers,
+            Executor urgentWorkers) {
         this.membership = membership;
         this.peers = peers;
         this.isDown = isDown;
         this.json = json;
         this.workers = workers;
+        this.urgentWorkers = urgentWorkers;
     }
 
     public Membership membership() {
@@ -66,6 +73,14 @@ public final class Members implements PeerCalls.Answers {
      */
     public <Q, R> void handle(PeerCall<Q, R> call, Function<Q, R> handler) {
         register(call, workers, request -> CompletableFuture.completedFuture(handler.apply(request)));
+    }
+
+    /** Like the other form, but an urgent request waits for no scan. All requests are decoded on an I/O thread. */
+    public <Q, R> void handle(PeerCall<Q, R> call, Function<Q, R> handler, Predicate<Q> isUrgent) {
+        handleAsync(
+                call,
+                request -> CompletableFuture.supplyAsync(
+                        () -> handler.apply(request), isUrgent.test(request) ? urgentWorkers : workers));
     }
 
     /** Registers a handler that returns at once. It runs on an I/O thread, so it never queues behind a scan. */

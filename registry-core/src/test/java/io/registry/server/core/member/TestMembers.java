@@ -21,7 +21,13 @@ public final class TestMembers {
     private TestMembers() {}
 
     public static Members over(Membership membership, PeerCalls peers) {
-        return new Members(membership, peers, member -> CompletableFuture.completedFuture(false), JSON, Runnable::run);
+        return new Members(
+                membership,
+                peers,
+                member -> CompletableFuture.completedFuture(false),
+                JSON,
+                Runnable::run,
+                Runnable::run);
     }
 
     /** Returns members that must not call another node. */

@@ -135,6 +135,17 @@ class MembersTest {
     }
 
     @Test
+    void busyWorkersRefuseNoUrgentRequest() {
+        second.handle(GREET, query -> new Greeting("Hi"), query -> query.name().equals("Bob"));
+        workers = task -> {
+            throw new RejectedExecutionException();
+        };
+
+        assertRefused(greetSecond(), ErrorCode.OVERLOADED);
+        assertThat(first.ask(N2, GREET, new Query("Bob"))).isCompletedWithValue(new Greeting("Hi"));
+    }
+
+    @Test
     void aMissingOrSecondHandlerIsNoticed() {
         first.handle(GREET, query -> new Greeting("Hi"));
 
@@ -183,7 +194,8 @@ class MembersTest {
                 this::send,
                 member -> CompletableFuture.completedFuture(down.contains(member)),
                 new PeerJson(),
-                task -> workers.execute(task));
+                task -> workers.execute(task),
+                Runnable::run);
     }
 
     private CompletableFuture<byte[]> send(NodeId peer, byte[] command, Duration deadline) {
