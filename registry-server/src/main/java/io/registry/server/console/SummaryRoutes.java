@@ -2,6 +2,7 @@ package io.registry.server.console;
 
 import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.Resource;
+import io.registry.server.auth.ServiceCounts;
 import io.registry.server.core.Core;
 import io.registry.server.core.command.MassLossOperator;
 import io.registry.server.core.member.ClusterMember;
@@ -10,7 +11,6 @@ import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.core.service.ServiceManager;
 import io.registry.server.diagnostics.RecentChanges;
-import io.registry.server.diagnostics.ServiceCounts;
 import io.registry.server.diagnostics.TargetStatus;
 import io.registry.server.http.Access;
 import io.registry.server.http.Cost;

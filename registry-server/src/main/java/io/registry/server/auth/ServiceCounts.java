@@ -1,9 +1,6 @@
-package io.registry.server.diagnostics;
+package io.registry.server.auth;
 
 import io.registry.api.model.ServiceKey;
-import io.registry.server.auth.AccessPolicy;
-import io.registry.server.auth.Principal;
-import io.registry.server.auth.Resource;
 import io.registry.server.core.service.ServiceManager;
 import java.util.SortedSet;
 
