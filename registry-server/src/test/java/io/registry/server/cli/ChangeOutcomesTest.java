@@ -560,6 +560,29 @@ class ChangeOutcomesTest {
     }
 
     @Test
+    void theUndoOfADescriptionGivesListenersNoOtherText() {
+        put("size: 1", "").is(0);
+        String md5 = ConfigOperator.md5("size: 1");
+        String set = """
+                {"entries": [{"groupName": "%s", "dataId": "pool.yaml", "expectedMd5": "%s",
+                  "content": "size: 1", "desc": "new"}]}""".formatted(group, md5);
+        String id = SERVER.http()
+                .body("application/json", set.getBytes(StandardCharsets.UTF_8))
+                .post("/v3/admin/cs/config/changes")
+                .data()
+                .path("id")
+                .asString();
+        try (ConfigClient listener = nacosListener("pool.yaml", "size: 1")) {
+            JsonNode undone =
+                    SERVER.http().post("/v3/admin/cs/history/undo", "id", id).data();
+
+            assertThat(undone.path("writes").asInt()).isEqualTo(1);
+            assertThat(listener.query("pool.yaml").text("md5")).isEqualTo(md5);
+            assertThat(SERVER.http().get(call("config")).ok()).doesNotContain("\"new\"");
+        }
+    }
+
+    @Test
     void aPlainPublicationGoesBackInOneWriteAndARewindWarns() {
         put("size: 1", "").is(0);
         put("size: 2", "").is(0);

@@ -227,6 +227,7 @@ final class RollbackRoutes {
         if (refusal.code() != ErrorCode.ILLEGAL_STATE) {
             throw refusal;
         }
-        return ResultBody.error(409, ResultBody.Code.CONFLICT, refusal.getMessage());
+        return ResultBody.error(409, ResultBody.Code.CONFLICT, refusal.getMessage())
+                .because(Fault.of(refusal));
     }
 }

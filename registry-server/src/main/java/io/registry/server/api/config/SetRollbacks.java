@@ -1,7 +1,6 @@
 package io.registry.server.api.config;
 
 import io.registry.api.error.ErrorCode;
-import io.registry.api.error.RegistryException;
 import io.registry.server.api.config.Healing.Step;
 import io.registry.server.api.config.Healing.Writes;
 import io.registry.server.core.config.ChangeSet;
@@ -11,6 +10,7 @@ import io.registry.server.core.config.ChangeSet.Result;
 import io.registry.server.core.config.ChangeSets.Checked;
 import io.registry.server.core.config.Heal;
 import io.registry.server.core.event.Origin;
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.RecordJson;
@@ -46,8 +46,10 @@ record SetRollbacks(ChangeSetCalls changeSets, Rollbacks rollbacks, Healing heal
         List<Step> steps = new ArrayList<>();
         for (int i = 0; i < set.items().size(); i++) {
             Item item = set.items().get(i);
-            Step step =
-                    checked.outcomes().get(i).changes() || again && item.version() != null ? step(heal, item) : null;
+            Outcome outcome = checked.outcomes().get(i);
+            // Listeners have not noticed a change of labels alone, so its undoing must not make them refresh.
+            boolean otherText = outcome.changes() && !Objects.equals(outcome.md5(), item.expectedMd5());
+            Step step = otherText || again && item.version() != null ? step(heal, item) : null;
             if (step != null) {
                 steps.add(step);
             }
@@ -144,12 +146,13 @@ record SetRollbacks(ChangeSetCalls changeSets, Rollbacks rollbacks, Healing heal
             return changeSets.apply(part, auditor).thenApply(done -> {
                 for (Outcome each : done.outcomes()) {
                     if (each.error() != null) {
-                        throw new RegistryException(
+                        throw Fault.restore(
                                 ErrorCode.ILLEGAL_STATE,
                                 each.key() + ": " + each.error()
                                         + (message.equals(Heal.message(2, set.message()))
                                                 ? "; the set was made, but the interim texts of its first write stay"
-                                                : ""));
+                                                : ""),
+                                each.fault());
                     }
                 }
                 return done;
