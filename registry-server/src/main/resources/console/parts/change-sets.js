@@ -36,8 +36,8 @@ export const undoCall = (namespaceId, id, message) => ({
   params: {namespaceId, id, message},
 });
 
-/** @param {Result<{id?: string, changeSetIds?: string[]}>} result */
-const idsOf = ({data}) => data?.changeSetIds ?? (data?.id ? [data.id] : []);
+/** @param {Result<{id?: string, changeSetId?: string, changeSetIds?: string[]}>} result */
+const idsOf = ({data}) => [data?.changeSetIds ?? data?.changeSetId ?? data?.id ?? []].flat();
 
 /**
  * The undo of an action that makes change sets.

@@ -25,9 +25,13 @@ const DETAILS = /** @type {const} */ ([
 /** @param {Change} change */
 export const author = ({srcUser, srcIp}) => html`${srcUser ?? t('anonymous')}<small class="address">${srcIp}</small>`;
 
+/** Translates what the server has written into it. @param {Change} [change] */
+export const messageOf = change =>
+  change?.note ? joined([explain(change.note.fault), change.note.text]) : change?.message;
+
 /** @param {Change} [change] */
 export function reason(change) {
-  const text = change?.note ? joined([explain(change.note.fault), change.note.text]) : change?.message;
+  const text = messageOf(change);
   return text ? html`<div class="change-message">${text}</div>` : nothing;
 }
 

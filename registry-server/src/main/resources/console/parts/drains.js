@@ -133,6 +133,20 @@ export const lastServingWarning = ({service, ip, port}, stillServes) =>
       )
     : nothing;
 
+/**
+ * The same for a change of all instances of a service.
+ * @param {Service} service @param {(instance: Instance) => boolean} stillServes
+ */
+export const allServingWarning = (service, stillServes) =>
+  loaded(
+    watch('admin/ns/catalog/service', {...service, pageSize: 500}),
+    ({summary, instances}) => {
+      const leaving = instances.pageItems.filter(each => each.state === 'serving' && !stillServes(each));
+      return leaving.length && leaving.length >= summary.serving ? emptiedWarning([service]) : nothing;
+    },
+    permission('discover', service),
+  );
+
 /** @param {Service[]} listed The first of `total`. */
 function emptiedWarning(listed, total = listed.length) {
   const list = html`<div>

@@ -10,7 +10,7 @@ import {announce} from '../outcome.js';
 import {may, onlyVisible} from '../rights.js';
 import {t, term, time} from '../text.js';
 import {addressLink, button, failed, notice, pager, permission, table} from '../ui.js';
-import {drain, lastServingWarning} from './drains.js';
+import {allServingWarning, drain, lastServingWarning} from './drains.js';
 import {editedMetadata, metadata, metadataField, metadataParam} from './metadata.js';
 
 /**
@@ -77,7 +77,9 @@ async function proposeOverrides(place, plan) {
   propose({
     ...action,
     effect: values => [
-      lastServingWarning(place, instance => serves(values, instance)),
+      place.ip
+        ? lastServingWarning(place, instance => serves(values, instance))
+        : allServingWarning(place.service, instance => serves(values, instance)),
       action.effect(values),
       place.source === 'mirror' ? notice('warn', t('onlyThisSide')) : nothing,
     ],

@@ -230,6 +230,10 @@ async function editZone(named, zone) {
 
 /** @param {Zone} zone */
 function removeZone(zone) {
+  async function read() {
+    const {data, failure} = await get('admin/ns/zone/list', {});
+    return {data: data?.find(each => each.name === zone.name)?.networks, failure};
+  }
   propose({
     title: () => t('remove'),
     subject: () => t('zoneNamed', zone.name),
@@ -238,6 +242,7 @@ function removeZone(zone) {
     effect: () => t('removeZoneEffect'),
     calls: () => restoreZone(zone.name),
     undo: () => restoreZone(zone.name, zone),
+    guard: {seen: zone.networks, read},
   });
 }
 

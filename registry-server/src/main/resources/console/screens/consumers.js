@@ -1,4 +1,5 @@
 /** @import {Params, Responses} from '../types.js' */
+import {joined} from '../errors.js';
 import {html, nothing} from '../lit.js';
 import {watch} from '../live.js';
 import {trailThrough} from '../parts/service-frame.js';
@@ -77,7 +78,7 @@ function verdictView({verdict, unconfirmed = []}, sought) {
   const {confirmed, reason, subject = ''} = verdict;
   const text = confirmed
     ? t('noneHas', sought)
-    : `${t('notConfirmed')} ${t(`obstacle.${reason}`, memberName(subject))}`;
+    : joined([t('notConfirmed'), t(`obstacle.${reason}`, memberName(subject))]);
   return [
     notice(confirmed ? 'good' : 'warn', html`<span role="status">${text}</span>`),
     unconfirmed.map(each => notice('warn', t(`doubt.${each.reason}`, each.consumers.join(', '), each.count))),

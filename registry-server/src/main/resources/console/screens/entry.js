@@ -5,7 +5,7 @@ import {html, nothing} from '../lit.js';
 import {watch} from '../live.js';
 import {declared, nameCell, nameHint} from '../parts/applications.js';
 import {changeEntry, setsNote, undoing} from '../parts/change-sets.js';
-import {rollBack} from '../parts/changes.js';
+import {messageOf, rollBack} from '../parts/changes.js';
 import {findDraft, isEdited} from '../parts/drafts.js';
 import {isDefinition} from '../parts/dubbo.js';
 import {
@@ -117,8 +117,9 @@ function wayBack(key, entry) {
 
 /** @param {Entry} entry @param {Result<Listeners>} listeners */
 function facts(entry, {data}) {
-  const change = lastChanges(entry).at(0);
-  const {srcUser: by, message} = change?.modifyTime === entry.modifyTime ? change : {};
+  const latest = lastChanges(entry).at(0);
+  const change = latest?.modifyTime === entry.modifyTime ? latest : undefined;
+  const by = change?.srcUser;
   const total = data?.listeners.totalCount ?? 0;
   return html`<dl class="card entry-facts">
     ${fact(t('listeners'), data && html`<div role="status">${total ? progress(total, data.behind) : t('noListeners')}${stateCounts(data)}</div>`)}
@@ -128,7 +129,7 @@ function facts(entry, {data}) {
       t('tags'),
       entry.configTags?.split(',').map(tag => html`<span class="tag">${tag}</span>`),
     )}
-    ${fact(t('changeMessage'), message)} ${fact(t('description'), entry.desc, 'about')}
+    ${fact(t('changeMessage'), messageOf(change))} ${fact(t('description'), entry.desc, 'about')}
   </dl>`;
 }
 

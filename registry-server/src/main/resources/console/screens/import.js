@@ -15,6 +15,7 @@ import {configPermission, entryKey} from '../parts/editor.js';
 import {fieldNames, mayChange, nameKey, pageOf, policyEffect, policyField} from '../parts/entries.js';
 import {PAGE_SIZE, setsOf, someNames, tally, wrapping, writtenCount} from '../parts/entries.js';
 import {zip} from '../parts/zip.js';
+import {writablePlace} from '../rights.js';
 import {chosenNamespace, here, link, redraw, route} from '../route.js';
 import {t} from '../text.js';
 import {button, card, command, heading, icon, loaded, notice, pager, table} from '../ui.js';
@@ -22,7 +23,6 @@ import {copyable, filter, filters} from '../ui.js';
 
 /** The server closes the connection of a larger upload, so the browser would not see its refusal. */
 const BYTES_MAX = 32 << 20;
-const DEFAULT_GROUP = 'DEFAULT_GROUP';
 const KINDS = /** @type {const} */ ([
   ['changed', 'warn'],
   ['added', 'good'],
@@ -52,7 +52,8 @@ addEventListener('handover', () => (upload = undefined));
 
 export function view() {
   const namespaceId = chosenNamespace();
-  const group = route().params.groupName || DEFAULT_GROUP;
+  const usual = writablePlace('configuration').groupName;
+  const group = route().params.groupName || usual;
   if (upload?.loose && upload.group !== group) upload = packed(upload.loose, group);
   if (upload && upload.namespaceId !== namespaceId) upload = previewed(upload, namespaceId);
   const current = upload;
@@ -66,7 +67,7 @@ export function view() {
       <input type="file" multiple @change=${choose} />
     </label>`,
     dump ? [notice('plain', t('import.dump')), copyable(dumpCommand())] : nothing,
-    current?.loose ? filters(filter('groupName', t('import.group'), DEFAULT_GROUP)) : nothing,
+    current?.loose ? filters(filter('groupName', t('import.group'), usual)) : nothing,
     current &&
       loaded(current.preview ?? {}, data => review(current, data), configPermission('discover', {namespaceId})),
   ];

@@ -6,6 +6,7 @@ import {serverNow} from '../clock.js';
 import {html, nothing, render} from '../lit.js';
 import {refresh, snapshot} from '../live.js';
 import {namespaceName} from '../namespaces.js';
+import {setLimits, setsNote, undoing} from '../parts/change-sets.js';
 import {comparison, heldText} from '../parts/changes.js';
 import {configurationTabs} from '../parts/configuration-tabs.js';
 import {configPermission, followEntry} from '../parts/editor.js';
@@ -81,8 +82,16 @@ function warning({complete, unknownCount, deletionsKnown}) {
 }
 
 /** @param {Rewind} plan */
-function grayEffect({namespaceId, deleteCount, grayCount = 0}) {
-  const stopped = deleteCount && (releasesIn(namespaceId)?.totalCount ?? 0) - grayCount;
+const stepsOf = plan => plan.changeCount + plan.restoreCount + plan.deleteCount;
+
+/** @param {Rewind} plan */
+const stoppedReleases = ({namespaceId, deleteCount, grayCount = 0}) =>
+  deleteCount && (releasesIn(namespaceId)?.totalCount ?? 0) - grayCount;
+
+/** @param {Rewind} plan */
+function grayEffect(plan) {
+  const {grayCount} = plan;
+  const stopped = stoppedReleases(plan);
   return [
     grayCount ? notice('warn', t('gray.rewindKeeps', grayCount)) : nothing,
     stopped > 0 ? notice('warn', t('gray.rewindStops', stopped)) : nothing,
@@ -92,7 +101,6 @@ function grayEffect({namespaceId, deleteCount, grayCount = 0}) {
 /** @param {Rewind} plan */
 function preview(plan) {
   const {namespaceId, entries} = plan;
-  const steps = plan.changeCount + plan.restoreCount + plan.deleteCount;
   return [
     warning(plan),
     grayEffect(plan),
@@ -123,7 +131,7 @@ function preview(plan) {
       ],
       [
         button(t('previewAgain'), refresh),
-        steps && mayChange({namespaceId})
+        stepsOf(plan) && mayChange({namespaceId})
           ? button([icon('undo'), t('rewindNamespace')], () => rewind(plan), 'primary')
           : nothing,
       ],
@@ -157,7 +165,12 @@ function showStep(namespaceId, {groupName, dataId, nid}, atMillis) {
 /** @param {Rewind} plan */
 function rewind(plan) {
   const {namespaceId, atMillis, token, complete} = plan;
+  const stopping = stoppedReleases(plan) > 0;
   propose({
+    ...undoing(
+      () => namespaceId,
+      () => !stopping && stepsOf(plan) <= (setLimits().data?.entries ?? 0),
+    ),
     title: () => t(complete ? 'rewindNamespace' : 'rewindAnyway'),
     subject: namespaceName(namespaceId),
     need: configPermission('operate', {namespaceId}),
@@ -167,6 +180,7 @@ function rewind(plan) {
         <p>${t('rewindEffect', time(atMillis))}</p>`,
       warning(plan),
       grayEffect(plan),
+      setsNote(),
     ],
     calls: () => ({
       method: 'POST',

@@ -99,6 +99,8 @@ export default {
   discardMine: 'Discard mine',
   'ace.editor.scroller.aria-roledescription': 'editor',
   'ace.editor.scroller.aria-label': 'Text. Press Enter to edit it, and Escape to leave it.',
+  'ace.editor.gutter.aria-roledescription': 'line numbers',
+  'ace.editor.gutter.aria-label': 'Line numbers',
   'ace.text-input.aria-roledescription': 'editor',
   'ace.text-input.aria-label': 'Cursor in line $0',
   'ace.search-box.find.placeholder': 'Find',

@@ -36,7 +36,7 @@ export default {
   'error.forbidden': 'The server has denied this. {detail}',
   'error.unreachable': 'A member of the cluster that is needed for this does not answer. {detail}',
   'error.unsupported': 'The server does not support this. {detail}',
-  'error.no-leader': 'This member has no contact with a leader, or has not caught up with it. See Cluster. {detail}',
+  'error.no-leader': 'This member has no contact with a leader, or has not caught up with it. See Cluster.',
   'error.storage': 'The disk of the server is full or has failed. {detail}',
   'error.internal': 'The server has met an internal error. Its log has the cause.',
 

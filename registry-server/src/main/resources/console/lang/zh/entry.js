@@ -93,6 +93,8 @@ export default {
   discardMine: '放弃我的内容',
   'ace.editor.scroller.aria-roledescription': '编辑器',
   'ace.editor.scroller.aria-label': '内容。按 Enter 开始编辑，按 Esc 离开。',
+  'ace.editor.gutter.aria-roledescription': '行号',
+  'ace.editor.gutter.aria-label': '行号',
   'ace.text-input.aria-roledescription': '编辑器',
   'ace.text-input.aria-label': '光标位于第 $0 行',
   'ace.search-box.find.placeholder': '查找',

@@ -34,7 +34,7 @@ export default {
   'error.forbidden': '服务器拒绝了该请求。{detail}',
   'error.unreachable': '该操作所需的集群节点没有响应。{detail}',
   'error.unsupported': '服务器不支持该操作。{detail}',
-  'error.no-leader': '该节点联系不上 Leader，或尚未追上 Leader，请查看“集群”页面。{detail}',
+  'error.no-leader': '该节点联系不上 Leader，或尚未追上 Leader，请查看“集群”页面。',
   'error.storage': '服务器磁盘已满或发生故障。{detail}',
   'error.internal': '服务器发生内部错误，原因请查看服务器日志。',
 

@@ -282,7 +282,9 @@ class EditorIT extends BrowserSuite {
         edit("slip.yaml", "shop:\n");
         press("Control+End");
         page.keyboard().insertText("\u00A0\u00A0limit: 60");
-        tab.sees("Check line 2, column 1: The character U+00A0 only looks like a space").click("Go to the line").checkAccessibility("slip");
+        tab.sees("Check line 2, column 1: The character U+00A0 only looks like a space")
+                .click("Go to the line")
+                .checkAccessibility("slip");
 
         tab.click("Save");
 
@@ -421,9 +423,10 @@ class EditorIT extends BrowserSuite {
         tab.checkAccessibility("rewind-step");
         tab.confirm().click("Take back").checkAccessibility("rewind-dialog");
         store("unseen", "text");
-        tab.confirm().sees("Nothing was saved").click("Cancel").sees("2 to delete");
+        tab.confirm().sees("Nothing was taken back").click("Cancel").sees("2 to delete");
         tab.click("Take back").confirm().sees("The entries are as they were at that time.");
         assertThat(stored("gone", "content")).isEqualTo("old");
+        tab.click("Undo").sees("Undone: Take back").sees("1 to roll back, 0 to restore, 2 to delete");
     }
 
     @Test

@@ -189,6 +189,20 @@ class EntryChangesIT extends BrowserSuite {
     }
 
     @Test
+    void anUndoNamesTheEntryInItsWayAndIsRecordedInTheReadersLanguage() {
+        entries.publish("undos", "G/a", "1", "");
+        edit("undos", "a", "2");
+        tab.click("Save").confirm().sees("Done: Save").page().locator(".toast").hover();
+        entries.publish("undos", "G/a", "3", "");
+        tab.click("Undo").sees("Nothing was undone, because entries have changed since then: G/a.");
+
+        entries.publish("undos", "G/a", "12", "");
+        undo();
+
+        tab.sees("Undo of the change set").inChinese(() -> tab.sees("撤销变更集"));
+    }
+
+    @Test
     void aNewEntryInheritsNothingAndHasNoDotsAsItsName() {
         entries.publish("names", "DEFAULT_GROUP/taken", "{}", "&type=json&appName=shop&configTags=eu");
         tab.go("edit?namespaceId=names");
@@ -325,6 +339,9 @@ class EntryChangesIT extends BrowserSuite {
             main.getByLabel("Group").fill("THEIRS");
             own.sees("rights:THEIRS:config/b");
             assertThat(main.locator("button.primary")).hasCount(0);
+            own.go("import?namespaceId=rights");
+            main.locator("[type=file]").setInputFiles(new FilePayload("c", "text/plain", new byte[] {'1'}));
+            own.seesRow("OURS", "c").sees("Import…");
         }
     }
 
@@ -373,7 +390,7 @@ class EntryChangesIT extends BrowserSuite {
     }
 
     private void undo() {
-        page.locator(".toast").getByText("Undo").click();
+        page.locator(".toast button").getByText("Undo").click();
         tab.sees("Undone");
     }
 

@@ -106,7 +106,33 @@ class NamingResultsIT extends BrowserSuite {
         field("Weight").fill("0");
         tab.sees(LAST).click("Cancel").click("Discard");
         tab.click("Health checks").click("Mark unhealthy").sees(LAST).click("Cancel");
-        tab.go("service?serviceName=raised").click("End override").sees(LAST);
+        tab.go("service?serviceName=raised").click("End override").sees(LAST).click("Cancel");
+        api.register("wide", "127.83.0.4", "&weight=0");
+        api.call("PUT", "admin/ns/override?serviceName=wide&scope=service&weight=1");
+        tab.go("service?serviceName=wide")
+                .sees("All instances")
+                .click("End override")
+                .sees(LAST);
+        api.register("wide", "127.83.0.5", "");
+        assertThat(dialog()).not().containsText(LAST);
+    }
+
+    @Test
+    void aZoneIsRemovedAndRestoredOnlyAsItWasSeen() {
+        String zone = "admin/ns/zone?name=shared&networks=";
+        api.call("PUT", zone + "127.91.1.0/24");
+        tab.go("service?serviceName=zoned&tab=traffic")
+                .row("shared")
+                .getByText("Remove")
+                .click();
+        api.call("PUT", zone + "127.91.2.0/24");
+        tab.confirm().sees("Nothing was saved").click("Cancel").seesRow("shared", "127.91.2.0/24");
+
+        tab.row("shared").getByText("Remove").click();
+        tab.confirm().sees("Done: Remove Zone shared");
+        api.call("PUT", zone + "127.91.3.0/24");
+
+        tab.click("Undo").sees("Nothing was saved").seesRow("shared", "127.91.3.0/24");
     }
 
     @Test
