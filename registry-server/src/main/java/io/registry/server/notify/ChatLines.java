@@ -134,9 +134,16 @@ record ChatLines(Target target, Words words, Installation installation) {
                         .map(found -> family.equals("advice") && LargestShare.isLargeIn(problem)
                                 ? words.of("holder.advice") + found
                                 : found)
+                        .map(found -> family.equals("text") ? withCause(found, problem) : found)
                         .orElse(english);
         ServiceKey service = serviceOf(problem);
         return value(service == null ? text : text.replace(service.toString(), path(service)), SENTENCE_MAX);
+    }
+
+    /** The console shows a cause apart from its sentence, since it is in English. */
+    private String withCause(String text, Problem problem) {
+        String cause = problem.values().get("cause");
+        return cause == null || text.contains(cause) ? text : words.of("caused", text, cause);
     }
 
     private static @Nullable ServiceKey serviceOf(Problem problem) {

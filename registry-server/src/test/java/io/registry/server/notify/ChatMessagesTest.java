@@ -97,13 +97,22 @@ class ChatMessagesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "of-a-later-version", "backup-late"})
+    @ValueSource(strings = {"", "of-a-later-version", "no-majority"})
     void aProblemWithoutItsTranslationOrItsValuesStaysEnglish(String reason) {
         Problem problem = new Problem(
                 Problem.Kind.BACKUP, Problem.Severity.WARNING, "a", "It is late.", "Wait.", 0, reason, Map.of());
         Message message = new Message(List.of(Samples.started(Incident.Finding.of(problem))), 0, 0, false);
 
         assertThat(text(Format.FEISHU, Language.ZH, "prod", message)).contains("故障：It is late.");
+    }
+
+    @Test
+    void aTranslatedProblemKeepsItsCause() {
+        Problem problem = Reason.BACKUP_LATE.warning("a", Map.of("cause", "No space left on device"));
+        Message message = new Message(List.of(Samples.started(Incident.Finding.of(problem))), 0, 0, false);
+
+        assertThat(text(Format.FEISHU, Language.ZH, "prod", message))
+                .contains("故障：a 的定时备份未按时完成。原因：No space left on device。开始于");
     }
 
     @ParameterizedTest
