@@ -6,6 +6,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -96,9 +97,14 @@ public final class HttpConnections {
         }
     }
 
-    /** Adds a connection. {@code abort} closes its socket, and is called only while no thread works on it. */
-    Connection add(Runnable abort) {
-        Connection connection = new Connection(abort);
+    /**
+     * Adds a connection.
+     *
+     * @param abort closes its socket, and is called only while no thread works on it
+     * @param hasUnsent whether a part of its response is still buffered
+     */
+    Connection add(Runnable abort, BooleanSupplier hasUnsent) {
+        Connection connection = new Connection(abort, hasUnsent);
         update(() -> {
             connection.charge(1);
             connection.waitAnew();
@@ -140,7 +146,10 @@ public final class HttpConnections {
 
     private @Nullable Connection oldestEvictable() {
         for (Connection connection : waiting) {
-            if (connection.running == 0 && !connection.member) {
+            // Another thread may have been writing a stream's line when the phase was taken. No event follows that
+            // write.
+            boolean sent = connection.phase == Phase.SENDING && !connection.hasUnsent.getAsBoolean();
+            if (connection.running == 0 && !connection.member && !sent) {
                 return connection;
             }
         }
@@ -173,6 +182,7 @@ public final class HttpConnections {
     final class Connection {
 
         private final Runnable abort;
+        private final BooleanSupplier hasUnsent;
         private Phase phase = Phase.HEAD;
         private boolean hasRequest;
         private long sinceNanos;
@@ -181,8 +191,9 @@ public final class HttpConnections {
         private boolean closed;
         private volatile boolean member;
 
-        private Connection(Runnable abort) {
+        private Connection(Runnable abort, BooleanSupplier hasUnsent) {
             this.abort = abort;
+            this.hasUnsent = hasUnsent;
         }
 
         /** Notes an event that waits for a thread. Bytes that arrive on an idle connection begin a head. */

@@ -163,7 +163,8 @@ final class TomcatEndpoint extends NioEndpoint {
         Tracked tracked = sockets.get(socket);
         if (tracked == null) {
             tracked = sockets.computeIfAbsent(
-                    socket, same -> new Tracked(capacity().connections().add(() -> abort(socket))));
+                    socket,
+                    same -> new Tracked(capacity().connections().add(() -> abort(socket), socket::hasDataToWrite)));
             if (socket.isClosed()) {
                 untrack(socket);
             }

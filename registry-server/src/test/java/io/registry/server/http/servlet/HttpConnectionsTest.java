@@ -23,7 +23,7 @@ class HttpConnectionsTest {
 
     private Connection accept(String name) {
         assertThat(all.makeRoomForNew()).isTrue();
-        return all.add(() -> closed.add(name));
+        return all.add(() -> closed.add(name), () -> !name.equals("written"));
     }
 
     private void event(Connection connection, Phase next, boolean answered) {
@@ -54,6 +54,19 @@ class HttpConnectionsTest {
         assertThat(closed).containsExactly("older");
         assertThat(all.count()).isEqualTo(4);
         assertThat(counters.connections.sum()).isEqualTo(1);
+    }
+
+    @Test
+    void aStreamWhoseLineHasLeftOutlivesOneWhoseReaderIsSlow() {
+        event(accept("written"), Phase.SENDING, false);
+        event(accept("slow"), Phase.SENDING, false);
+        accept("older");
+        accept("younger");
+        pass(1);
+
+        accept("new");
+
+        assertThat(closed).containsExactly("slow");
     }
 
     @Test
