@@ -4,6 +4,7 @@ import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.distro.model.ClientId;
 import io.registry.proto.json.Utf8Json;
+import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.balance.MemberLoads;
 import io.registry.server.core.balance.Rebalancer;
 import io.registry.server.core.client.ClientManager;
@@ -166,7 +167,8 @@ final class LoaderRoutes {
         if (!call.await(rebalancer.move(new ClientId(connection), call.params().get(REDIRECT)))) {
             throw new RegistryException(
                     ErrorCode.NOT_FOUND,
-                    "connectionId: " + connection + " (expected: of a client that is connected to this node)");
+                    "connectionId: " + UntrustedText.truncate(connection)
+                            + " (expected: of a client that is connected to this node)");
         }
         return done;
     }

@@ -63,18 +63,8 @@ final class ConfigParams {
             .large();
 
     /** The parameter may also be repeated. Empty if it is absent. */
-    static final ParamGroup<Set<Long>> IDS = ParamGroup.of(
-            params -> {
-                String[] ids = String.join(",", params.all(ID_LIST.name())).split(",", IDS_MAX + 1);
-                if (ids.length > IDS_MAX) {
-                    throw ID_LIST.refusal("too many", "at most " + IDS_MAX);
-                }
-                return Arrays.stream(ids)
-                        .filter(id -> !id.isBlank())
-                        .map(id -> id(ID_LIST.name(), id))
-                        .collect(Collectors.toSet());
-            },
-            ID_LIST);
+    static final ParamGroup<Set<Long>> IDS =
+            ParamGroup.of(params -> ids(ID_LIST.name(), String.join(",", params.all(ID_LIST.name()))), ID_LIST);
 
     private ConfigParams() {}
 
@@ -87,6 +77,18 @@ final class ConfigParams {
     /** Returns the cost of a scan that may first wait for the leader. */
     static Cost costOfScan(HttpCall call) {
         return call.params().get(CONSISTENT) ? Cost.SCAN_ACROSS_MEMBERS : Cost.SCAN;
+    }
+
+    /** Reads ids that are separated by commas. */
+    static Set<Long> ids(String name, String list) {
+        String[] ids = list.split(",", IDS_MAX + 1);
+        if (ids.length > IDS_MAX) {
+            throw Params.refusal(name, "too many", "at most " + IDS_MAX);
+        }
+        return Arrays.stream(ids)
+                .filter(id -> !id.isBlank())
+                .map(id -> id(name, id))
+                .collect(Collectors.toSet());
     }
 
     static long id(String name, String text) {

@@ -22,7 +22,6 @@ import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -62,9 +61,7 @@ record EntryFilter(
             "generated", "Only the definitions, mappings and revisions that Dubbo writes; if false, only the others.");
 
     private static final Param<Set<Long>> EXCEPT = Param.text("exceptIds", "Leaves out these ids, separated by commas.")
-            .map(list -> Stream.of(list.split(","))
-                    .map(id -> ConfigParams.id("exceptIds", id))
-                    .collect(Collectors.toSet()));
+            .map(list -> ConfigParams.ids("exceptIds", list));
 
     /** An entry passes if one of its values fits one that the parameter names. */
     private record Criterion(Param<List<String>> param, BiFunction<ConfigKey, ConfigEntry, List<String>> values) {}
