@@ -206,12 +206,12 @@ public final class RaftPortMessages {
     public static byte[] encodeOutcomes(List<Outcome> outcomes) {
         var out = PeerProto.Outcomes.newBuilder();
         for (Outcome outcome : outcomes) {
-            out.addOutcome(PeerProto.Outcome.newBuilder()
+            var message = PeerProto.Outcome.newBuilder()
                     .setIndex(outcome.index())
                     .setCode(outcome.code())
                     .setMessage(outcome.message())
-                    .setFault(outcome.fault())
-                    .setNotTaken(outcome.notTaken()));
+                    .setNotTaken(outcome.notTaken());
+            out.addOutcome(outcome.fault().isEmpty() ? message : message.setFault(outcome.fault()));
         }
         return out.build().toByteArray();
     }

@@ -59,10 +59,18 @@ class RaftPortMessagesTest {
     void outcomesKeepTheirBytes() throws IOException {
         var outcomes = List.of(
                 RaftPortMessages.Outcome.done(300),
-                new RaftPortMessages.Outcome(0, "NO_LEADER", "no leader", "not-written", true));
+                new RaftPortMessages.Outcome(0, "NO_LEADER", "no leader", "", true));
 
         assertThat(RaftPortMessages.outcomes(
                         Golden.verified("raft.outcomes", RaftPortMessages.encodeOutcomes(outcomes))))
+                .isEqualTo(outcomes);
+    }
+
+    @Test
+    void anOutcomeCarriesItsFault() throws IOException {
+        var outcomes = List.of(new RaftPortMessages.Outcome(0, "NO_LEADER", "no leader", "not-written", true));
+
+        assertThat(RaftPortMessages.outcomes(RaftPortMessages.encodeOutcomes(outcomes)))
                 .isEqualTo(outcomes);
     }
 }
