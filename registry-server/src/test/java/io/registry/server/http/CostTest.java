@@ -95,7 +95,8 @@ class CostTest {
         server.http().post("/v1/ns/service", "serviceName", service).ok();
         Set<List<Object>> aliases = new HashSet<>();
         Stream<String> unlimited = routes.all().stream()
-                .filter(route -> !cost(route, "serviceName=" + service).isScan())
+                .filter(route -> !cost(route, "pageNo=1&pageSize=1&serviceName=" + service)
+                        .isScan())
                 .filter(route -> route.operation().responses().stream()
                         .anyMatch(each ->
                                 grows(each.type()) || each.arguments().stream().anyMatch(CostTest::grows)))
@@ -123,7 +124,7 @@ class CostTest {
         "DELETE, /v1/cs/configs, delType=ids, SCAN",
         "GET, /v1/cs/history, search=accurate, SCAN",
         "GET, /v3/admin/cs/config/list, consistent=true, SCAN_ACROSS_MEMBERS",
-        "GET, /v1/ns/service/list, pageSize=2147483647&groupName=empty, SMALL",
+        "GET, /v1/ns/service/list, pageNo=1&pageSize=2147483647&groupName=empty, SMALL",
         "GET, /v3/admin/ns/consumers, ip=127.0.0.7&verdict=true, URGENT",
         "GET, /v3/admin/ns/consumers, ip=127.0.0.7&verdict=true&pageSize=500, URGENT_SCAN",
         "GET, /v3/admin/ns/consumers, zone=a&verdict=true, URGENT_SCAN",

@@ -197,15 +197,15 @@ public final class V1ServiceRoutes {
 
     private Operation listOperation() {
         return Operation.of("Returns a page of the names of a group's services.", this::list)
-                .costing(call -> costOfNames(call, discovery))
+                .costing(call -> costOfNames(call, call.params().get(PAGING), discovery))
                 .params(ServiceNames.NAMESPACE, ServiceNames.GROUP, PAGING)
                 .returnsBare(V1ServiceNames.class);
     }
 
     /** Clients ask for all names in one page, which is a scan only in a large group. */
-    static Cost costOfNames(HttpCall call, Discovery discovery) {
+    static Cost costOfNames(HttpCall call, Paging paging, Discovery discovery) {
         Params params = call.params();
-        boolean isLarge = params.get(PageParams.SIZE.orElse(0)) > FEW_NAMES
+        boolean isLarge = paging.size() > FEW_NAMES
                 && discovery
                                 .keys(params.get(ServiceNames.NAMESPACE), params.get(ServiceNames.GROUP))
                                 .size()

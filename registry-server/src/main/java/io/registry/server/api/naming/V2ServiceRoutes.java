@@ -60,7 +60,7 @@ final class V2ServiceRoutes {
 
     private Operation listOperation() {
         return Operation.of("Returns a page of the names of a group's services.", this::list)
-                .costing(call -> V1ServiceRoutes.costOfNames(call, discovery))
+                .costing(call -> V1ServiceRoutes.costOfNames(call, call.params().get(PAGING), discovery))
                 .params(ServiceNames.NAMESPACE, ServiceNames.GROUP, PAGING)
                 .returns(V2ServiceNames.class);
     }
