@@ -60,7 +60,11 @@ class AccessScreensIT extends BrowserSuite {
             namesake.locator("button").last().click();
             tab.confirm();
             assertThat(namesake).hasCount(0);
-            assertThat(page.locator(".toast")).containsText("Users with a similar name remain: ldap/mei.");
+            assertThat(page.locator(".toast"))
+                    .containsText(
+                            language.equals("en")
+                                    ? "Users with a similar name remain: ldap/mei."
+                                    : "仍存在名称相近的用户：ldap/mei。");
             check(tab, language + "-deleted-user");
 
             tab.row("olga").locator("a").click();
