@@ -111,10 +111,13 @@ class NamingScreensIT extends BrowserSuite {
         api.exchange("PUT", "admin/ns/drain?ip=2001:DB8:0::48");
         try {
             tab.go("address?ip=2001:db8::48").seesRow("spelled", "Drained").sees("[2001:db8:0:0:0:0:0:48]:80");
-            tab.click("^\\s*Drain\\s*$")
+            tab.sees("2001:DB8:0::48")
+                    .click("^\\s*Drain\\s*$")
                     .sees("Instances now: 1")
                     .sees("This is already drained")
                     .confirm();
+            // Ending the replaced drain would be refused as a conflict.
+            assertThat(tab.page().locator("main")).not().containsText("2001:DB8:0::48");
             assertThat(tab.page().locator("main").getByText("End drain")).hasCount(1);
             tab.click("End drain").confirm().seesRow("spelled", "Disabled");
             tab.click("^\\s*Enable\\s*$").confirm().seesRow("spelled", "Serving");
