@@ -176,20 +176,23 @@ public final class NamespaceOperator {
     }
 
     private CompletionStage<@Nullable Void> deleteIfUnused(String id) {
-        checkNone(id, services.listedCount(id), "instance", "instances");
-        checkNone(id, id.isEmpty() ? 0 : entries(id).size(), "configuration entry", "configuration entries");
-        checkNone(id, id.isEmpty() ? 0 : store.state().gray().within(id).size(), "gray release", "gray releases");
-        checkNone(id, id.isEmpty() ? 0 : store.state().traffic().rulesOf(id).size(), "traffic rule", "traffic rules");
+        checkNone(id, services.listedCount(id), "instance", "instances", "none");
+        checkNone(id, id.isEmpty() ? 0 : entries(id).size(), "configuration entry", "configuration entries", "none");
+        checkNone(
+                id, id.isEmpty() ? 0 : store.state().gray().within(id).size(), "gray release", "gray releases", "none");
+        int rules = id.isEmpty() ? 0 : store.state().traffic().rulesOf(id).size();
+        checkNone(id, rules, "traffic rule", "traffic rules", "none; remove its rules first");
         return find(id) == null
                 ? CompletableFuture.completedFuture(null)
                 : log.propose(new AdminCommand.RemoveNamespace(id)).thenAccept(result -> {});
     }
 
-    private static void checkNone(String id, int count, String one, String many) {
+    private static void checkNone(String id, int count, String one, String many, String expected) {
         if (count > 0) {
             throw Fault.NAMESPACE_NOT_EMPTY.error(
                     ErrorCode.NAMESPACE_IN_USE,
-                    "namespace " + id + " has " + count + " " + (count == 1 ? one : many) + " (expected: none)",
+                    "namespace " + id + " has " + count + " " + (count == 1 ? one : many) + " (expected: " + expected
+                            + ")",
                     id);
         }
     }

@@ -334,7 +334,7 @@ class NearbyTest extends TrafficFixture {
                         .delete("dev")
                         .toCompletableFuture()
                         .join())
-                .hasMessageContaining("namespace dev has 2 traffic rules");
+                .hasMessageContaining("namespace dev has 2 traffic rules (expected: none; remove its rules first)");
 
         core.operators.services().delete(orders);
         assertThat(core.discovery.traffic().rules())
