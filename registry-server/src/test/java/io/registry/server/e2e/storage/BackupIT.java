@@ -309,7 +309,6 @@ class BackupIT {
         return answer.replaceAll("\"lastRefTime\":\\d+", "");
     }
 
-    /** Returns the part of a file that does not say where it comes from. */
     /** Returns the records of a backup, but for the public keys, to which each cluster adds its own. */
     private static List<StoredRecord<?, ?>> state(Path file) throws IOException {
         try (DataInputStream in = new DataInputStream(Files.newInputStream(file))) {
