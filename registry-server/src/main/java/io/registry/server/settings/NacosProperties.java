@@ -48,7 +48,8 @@ final class NacosProperties {
             lines.load(new StringReader(text));
         } catch (IOException | IllegalArgumentException e) {
             // The rest of it may demand a login.
-            throw new StartupException(file + ": " + e.getMessage() + " (expected: a file of properties; correct or remove it)");
+            throw new StartupException(
+                    file + ": " + e.getMessage() + " (expected: a file of properties; correct or remove it)");
         }
         lines.stringPropertyNames()
                 .forEach(name -> add(name, lines.getProperty(name).strip(), " in " + file));

@@ -61,7 +61,9 @@ class CompanyLoginIT extends BrowserSuite {
         try (Tab tab = chromium.open(server, "en", SOURCES).allowing(provider.issuer())) {
             tab.page().onRequest(request -> urls.add(request.url()));
             provider.expect("1", Map.of("nonce", "other"));
-            tab.click("SSO").sees("Single sign-on failed. The server has denied this. Details: sign-in refused: Unexpected JWT nonce");
+            tab.click("SSO")
+                    .sees(
+                            "Single sign-on failed. The server has denied this. Details: sign-in refused: Unexpected JWT nonce");
 
             signIn(tab);
 
