@@ -24,8 +24,11 @@ final class LargeRequests {
     static final int SMALL_BYTES_MAX = 4 << 10;
     static final int SERVED_BYTES_MAX = 256 << 10;
 
-    /** Below the timeout of clients, so that they learn the cause. */
-    static final Duration WAIT_MAX = Duration.ofSeconds(2);
+    /**
+     * Above the timeout of clients. A cold start needs long, and nacos-client repeats neither a publication that was refused
+     * nor one that has timed out.
+     */
+    static final Duration WAIT_MAX = Duration.ofSeconds(10);
 
     /** For the waiting requests of one connection. All connections together get twice as much. */
     static final int WAITING_BYTES_MAX = 16 << 20;

@@ -315,8 +315,11 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
                 call.close(Status.INTERNAL.withDescription("no message (expected: one)"), new Metadata());
                 return;
             }
-            // A client whose check waits would leave its connection.
-            if (received.type().equals(HealthCheckRequest.TYPE) || RequestTable.find(received.type()) == null) {
+            // A client whose check waits would leave its connection, and one whose read waits would fail to start.
+            String type = received.type();
+            boolean isRead =
+                    type.equals("ConfigQueryRequest") && received.array().length <= LargeRequests.SMALL_BYTES_MAX;
+            if (isRead || type.equals(HealthCheckRequest.TYPE) || RequestTable.find(type) == null) {
                 serve();
             } else {
                 bytes = received.array().length;

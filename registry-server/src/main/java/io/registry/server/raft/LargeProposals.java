@@ -40,7 +40,9 @@ final class LargeProposals {
 
     static final int SMALL_BYTES_MAX = 16 << 10;
     static final int LOG_BYTES_MAX = 2 << 20;
-    static final Duration WAIT_MAX = Duration.ofSeconds(2);
+
+    /** A burst that fills the share of the heap needs long on a slow machine. */
+    static final Duration WAIT_MAX = Duration.ofSeconds(10);
 
     /** Stands for the server's own work, such as a restore. It paces itself, and takes no turns. */
     private static final CallerId NOBODY = new CallerId("", "");
@@ -201,11 +203,17 @@ final class LargeProposals {
         }
     }
 
-    /** After a failure, the next entry that comes or goes tries again. */
+    /** A failure is an outage, which those that wait should learn at once. The next entry that comes tries again. */
     private void settle(long doubtful) {
         var unused = staged(() -> barrier.get().thenApply(done -> true)).whenComplete((done, failure) -> {
             if (failure != null) {
-                var unusedFlag = locked(() -> awaitsBarrier = false);
+                change(() -> {
+                    awaitsBarrier = false;
+                    waiting.values()
+                            .forEach(turns ->
+                                    turns.forEach(turn -> turn.granted().complete(false)));
+                    waiting.clear();
+                });
                 return;
             }
             change(() -> {

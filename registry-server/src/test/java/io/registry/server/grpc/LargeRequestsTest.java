@@ -55,6 +55,19 @@ class LargeRequestsTest {
     }
 
     @Test
+    void aBurstOnASlowMachineIsServedAndAnEntryIsReadMeanwhile() {
+        hold(flood);
+        FakeCall last = batch(flood, "last", 150);
+        FakeCall read = node.begin(flood, "ConfigQueryRequest", "{\"dataId\":\"a\",\"group\":\"g\"}");
+        assertThat(read.types()).containsExactly("ConfigQueryResponse");
+
+        node.core.time.advance(Duration.ofSeconds(8));
+        node.large.answered(flood, LargeRequests.SERVED_BYTES_MAX);
+
+        assertThat(answer(last)).contains("\"resultCode\":200");
+    }
+
+    @Test
     void whatWaitsTooLongIsRefusedInItsOwnTypeAndChangesNothing() {
         hold(flood);
         FakeCall late = batch(flood, "late", 150);

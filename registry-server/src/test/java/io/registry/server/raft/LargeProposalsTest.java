@@ -54,11 +54,12 @@ class LargeProposalsTest {
     }
 
     @Test
-    void aBurstWaitsForItselfAndIsWrittenInOrder() {
+    void aBurstOnASlowDiskWaitsForItselfAndIsWrittenInOrder() {
         List<CompletableFuture<String>> burst = flood(8);
 
         for (int i = 0; i < 7; i++) {
             assertThat(log).containsOnlyKeys("flood" + i, "flood" + (i + 1));
+            time.advance(Duration.ofSeconds(1));
             apply("flood" + i);
         }
         apply("flood7");
@@ -107,9 +108,10 @@ class LargeProposalsTest {
         propose(FLOOD, "slow", 2 * MB);
         end("slow").completeExceptionally(Refusal.unknown());
 
-        propose(FLOOD, "refused", MB);
+        CompletableFuture<String> refused = propose(FLOOD, "refused", MB);
         end("barrier").completeExceptionally(Refusal.unknown());
-        time.advance(LargeProposals.WAIT_MAX);
+        time.advance(Duration.ofMillis(1));
+        assertThatThrownBy(() -> refused.getNow("")).hasMessageEndingWith("nothing was written by this attempt");
         propose(FLOOD, "next", MB);
         assertThat(log).containsOnlyKeys("barrier");
 
@@ -131,7 +133,7 @@ class LargeProposalsTest {
     void aProblemNamesTheCallerThatKeepsWaiting() {
         propose(OTHER, "slow", 2 * MB);
         for (int i = 0; i < 12; i++) {
-            propose(FLOOD, "waiting", MB);
+            propose(FLOOD, "waiting", MB / 4);
             time.advance(Duration.ofSeconds(1));
         }
         time.advance(LargeProposals.WAIT_MAX);
