@@ -179,8 +179,8 @@ public final class ClientProperties {
             if (isKnown(name)) {
                 // A key without the mark sorts first, and wins.
                 known.putIfAbsent(name, value(name, value));
-            } else if (strange.isPresent()) {
-                // It may hide one of ours, and after a full-width = it includes the value.
+            } else if (strange.isPresent() && hidesOurs(name, value)) {
+                // After a full-width = it includes the value.
                 String finding = "has the character U+%04X".formatted(strange.getAsInt());
                 throw ClientOptions.invalid(
                         "the name of a property", finding, "only ASCII up to the value, and no UTF-16");
@@ -195,6 +195,18 @@ public final class ClientProperties {
 
     private static boolean isKnown(String name) {
         return PROPERTIES.stream().anyMatch(property -> property.names.contains(name));
+    }
+
+    /** An application's own properties may have any name. An indentation can be read as the name, and the rest as the value. */
+    private static boolean hidesOurs(String name, String value) {
+        String ascii = ascii(name);
+        String line = ascii + ascii(value);
+        return line.startsWith(OWN)
+                || names().stream().flatMap(List::stream).anyMatch(own -> ascii.contains(own) || line.startsWith(own));
+    }
+
+    private static String ascii(String text) {
+        return TypedText.plain(text).replaceAll("[^!-~]", "");
     }
 
     /** A password is taken as it is. */

@@ -28,7 +28,9 @@ class SavedPropertiesTest {
                 "\ufeffnamespace=prod",
                 "\ufeff# namespace=dev\r\nnamespace=prod",
                 "\ufeff#\u6ce8\u91ca\r\nnamespace=prod ",
-                "\ufeff\r\n# \u6ce8\u91ca\r\nnamespace=prod"
+                "\ufeff\r\n# \u6ce8\u91ca\r\nnamespace=prod",
+                "//namespace\u6ce8\u91ca\n;namespace\u6ce8\u91ca\nnamespace=prod",
+                "\u63cf\u8ff0=orders\nshop.\u673a\u623f=east\nnamespace=prod"
             })
     void theNamespaceIsReadFromBytesAndFromCharacters(String lines) throws IOException {
         String text = lines + "\nserverAddr=a";

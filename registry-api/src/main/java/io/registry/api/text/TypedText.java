@@ -52,9 +52,9 @@ public final class TypedText {
         return plain.toString();
     }
 
-    /** Returns the first character beyond ASCII in a property's name, unless its line is an indented comment or blank. */
+    /** Returns the first character beyond ASCII in a property's name, unless its line is blank or meant as a comment. */
     public static OptionalInt strangeInName(String name, String value) {
-        boolean setting = !strip(plain(name + value)).matches("(?s)([#!].*)?");
+        boolean setting = !strip(plain(name + value)).matches("(?s)(([#!;]|//).*)?");
         return name.codePoints().filter(c -> setting && (c < ' ' || c > '~')).findFirst();
     }
 

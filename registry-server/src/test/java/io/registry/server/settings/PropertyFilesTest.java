@@ -158,10 +158,10 @@ class PropertyFilesTest {
     }
 
     @Test
-    void anIndentedCommentOrOneWithAFullWidthSignSetsNothing(@TempDir Path directory) throws IOException {
+    void anIndentedCommentOrOneWithAnotherSignSetsNothing(@TempDir Path directory) throws IOException {
         Files.writeString(
                 directory.resolve("application.properties"),
-                "\u00a0\u00a0# server.port=1\n\uff03server.port=2\n\u3000\n");
+                "\u00a0\u00a0# server.port=1\n\uff03server.port=2\n\u3000\n//\u7aef\u53e3\n;\u7aef\u53e3\n");
 
         assertThat(read(directory.toUri()).port()).isEqualTo(8848);
     }
