@@ -49,6 +49,8 @@ public final class CommandTraining {
 
     public static void main(String[] args) throws IOException {
         run(Path.of(System.getProperty("java.io.tmpdir")));
+        // The launcher loads the types of all public methods while it looks for the main one.
+        var unused = RegistryServer.class.getMethods();
         RegistryServer.main(new String[] {"--version"});
     }
 

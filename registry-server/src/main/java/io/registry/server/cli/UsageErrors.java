@@ -77,8 +77,12 @@ final class UsageErrors {
         }
         for (ArgSpec argument : parsed.matchedArgs()) {
             if (argument.type() == boolean.class) {
-                if (words.stream().anyMatch(word -> word.startsWith(name(argument) + "="))) {
-                    throw new UsageError(name(argument) + ": has a value (expected: none)");
+                // A lambda of this class in a command's usual path would keep picocli's options out of the class
+                // archive.
+                for (String word : words) {
+                    if (word.startsWith(name(argument) + "=")) {
+                        throw new UsageError(name(argument) + ": has a value (expected: none)");
+                    }
                 }
                 continue;
             }

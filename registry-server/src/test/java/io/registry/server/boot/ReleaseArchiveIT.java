@@ -2,6 +2,7 @@ package io.registry.server.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Ports;
 import io.registry.server.testkit.Program;
 import io.registry.server.testkit.TestServer;
@@ -274,6 +275,7 @@ class ReleaseArchiveIT {
             assertThat(unpacked("home.log")).isRegularFile();
             assertThat(server.log()).doesNotContain("[error]", "[warning]", "not used: REGISTRY_CLASS_CACHE");
             assertThat(threadsOf(server)).contains("registry-loop").noneMatch(name -> name.startsWith("registry-dns"));
+            assertCommandOpensNoLibrary(server);
         }
 
         Path caches = directory.resolve("caches");
@@ -286,6 +288,26 @@ class ReleaseArchiveIT {
             assertThat(classArchiveOf(server)).isEqualTo(broken.resolve("classes.aot"));
             assertDigResolves(server, dnsPort);
         }
+    }
+
+    /** For one class that its archive lacks, the JVM opens all jars that stand before it. */
+    private static void assertCommandOpensNoLibrary(TestServer server) throws IOException, InterruptedException {
+        run(
+                "env",
+                "REGISTRY_CLASS_CACHE=" + BUILT_CLASSES,
+                "REGISTRY_CLI_SERVER=" + server.address(),
+                "REGISTRY_CLI_PASSWORD=" + Administrator.PASSWORD,
+                "JAVA_OPTS=-Xlog:class+load:file=loaded.log",
+                unpacked("bin/registry").toString(),
+                "config",
+                "put",
+                "g/a.yaml",
+                "--text=a: 1");
+
+        assertThat(Files.readAllLines(directory.resolve("loaded.log")))
+                .anyMatch(line -> line.contains(" picocli."))
+                .filteredOn(line -> line.contains("/lib/"))
+                .isEmpty();
     }
 
     private static void assertDigResolves(TestServer server, int dnsPort) throws IOException, InterruptedException {
