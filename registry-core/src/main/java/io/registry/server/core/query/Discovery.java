@@ -76,9 +76,7 @@ public final class Discovery {
     /** Returns the services of a namespace, or of all namespaces if it is null. */
     public List<ServiceView> services(@Nullable String namespace) {
         List<ServiceView> views = new ArrayList<>();
-        for (ServiceKey key : namespace == null
-                ? services.services()
-                : services.services(namespace).keySet()) {
+        for (ServiceKey key : keys(namespace)) {
             ServiceView view = services.view(key);
             if (view != null) {
                 views.add(view);
@@ -95,6 +93,14 @@ public final class Discovery {
     /** Returns the zones and traffic rules. */
     public Traffic traffic() {
         return services.traffic();
+    }
+
+    /** Returns a live view of the keys of the {@link #services}, which is much cheaper to walk. */
+    public Collection<ServiceKey> keys(@Nullable String namespace) {
+        return Collections.unmodifiableCollection(
+                namespace == null
+                        ? services.services()
+                        : services.services(namespace).keySet());
     }
 
     /** Returns a live view of the keys of a group's services. */
@@ -116,6 +122,11 @@ public final class Discovery {
     /** Returns a service, or null if it does not exist. */
     public @Nullable ServiceView service(ServiceKey key) {
         return services.view(key);
+    }
+
+    /** Returns a service, which is empty if it does not exist. */
+    public ServiceView serviceOrAbsent(ServiceKey key) {
+        return services.viewOrAbsent(key);
     }
 
     /** Returns the selected instances as consumers see them: after overrides, drains and the protection threshold. */

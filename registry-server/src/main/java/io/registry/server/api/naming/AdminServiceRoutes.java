@@ -28,14 +28,13 @@ import io.registry.server.http.Subject;
 import io.registry.server.http.Watch;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** {@code /v3/admin/ns/service}, clusters and health, and the console's names for them. */
 final class AdminServiceRoutes {
 
     private static final ParamGroup<Paging> PAGING = PageParams.positive(100);
-    private static final ParamGroup<Predicate<ServiceView>> FILTER = ServiceParams.filter("ignoreEmptyService");
+    private static final ParamGroup<ServiceParams.Filter> FILTER = ServiceParams.filter("ignoreEmptyService");
 
     /** Describes what {@link #withInstances} writes. Nacos leaves the nullable components null. */
     @JsonInclude(JsonInclude.Include.ALWAYS)
@@ -117,11 +116,9 @@ final class AdminServiceRoutes {
     private Response list(HttpCall call) {
         Params params = call.params();
         Paging paging = params.get(PAGING);
-        Predicate<ServiceView> filter = params.get(FILTER);
+        ServiceParams.Filter filter = params.get(FILTER);
         boolean withInstances = params.get(ServiceParams.WITH_INSTANCES);
-        Page<ServiceView> page = paging.of(discovery.services(params.get(ServiceNames.NAMESPACE)).stream()
-                .filter(filter)
-                .toList());
+        Page<ServiceView> page = filter.page(discovery, params.get(ServiceNames.NAMESPACE), paging);
         return withInstances
                 ? ResultBody.success(PageBody.write(page, AdminServiceRoutes::withInstances))
                 : RecordJson.success(PageBody.rows(page, CatalogBodies::summary));

@@ -29,13 +29,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** {@code /v1/ns/catalog}: services as operators browse them. */
 final class CatalogRoutes {
 
-    private static final ParamGroup<Predicate<ServiceView>> FILTER = ServiceParams.filter("hasIpCount");
+    private static final ParamGroup<ServiceParams.Filter> FILTER = ServiceParams.filter("hasIpCount");
     private static final ParamGroup<Paging> SERVICE_PAGING = PageParams.lenient(20);
     private static final Param.Given<String> CLUSTER =
             ServiceParams.CLUSTER.orBlank().argument();
@@ -112,11 +111,9 @@ final class CatalogRoutes {
 
     private Response list(HttpCall call) {
         Params params = call.params();
-        Predicate<ServiceView> filter = params.get(FILTER);
-        Page<ServiceView> page = params.get(SERVICE_PAGING)
-                .of(discovery.services(params.get(ServiceNames.NAMESPACE)).stream()
-                        .filter(filter)
-                        .toList());
+        ServiceParams.Filter filter = params.get(FILTER);
+        Paging paging = params.get(SERVICE_PAGING);
+        Page<ServiceView> page = filter.page(discovery, params.get(ServiceNames.NAMESPACE), paging);
         if (!params.get(ServiceParams.WITH_INSTANCES)) {
             return RecordJson.bare(new ServiceList(
                     page.totalCount(),

@@ -3,6 +3,9 @@ package io.registry.server.api.naming;
 import io.registry.api.model.ServiceKey;
 import io.registry.server.auth.Glob;
 import io.registry.server.core.model.naming.ClusterConfig;
+import io.registry.server.core.query.Discovery;
+import io.registry.server.core.query.Page;
+import io.registry.server.core.query.Paging;
 import io.registry.server.core.service.ServiceView;
 import io.registry.server.http.Param;
 import io.registry.server.http.ParamGroup;
@@ -68,16 +71,26 @@ final class ServiceParams {
     private ServiceParams() {}
 
     /** Returns the filter of a list of services; {@code nonEmptyName} differs between versions. */
-    static ParamGroup<Predicate<ServiceView>> filter(String nonEmptyName) {
+    static ParamGroup<Filter> filter(String nonEmptyName) {
         Param.Given<Boolean> nonEmpty =
                 Param.bool(nonEmptyName, "Only services that have instances.").orElse(false);
         return ParamGroup.of(params -> filter(params, params.get(nonEmpty)), NAME_PART, GROUP_PART, nonEmpty);
     }
 
-    private static Predicate<ServiceView> filter(Params params, boolean nonEmpty) {
-        Predicate<String> name = Glob.containing(params.get(NAME_PART));
-        Predicate<String> group = Glob.containing(params.get(GROUP_PART));
-        return view ->
-                name.test(view.key().name()) && group.test(view.key().group()) && (!nonEmpty || view.hasInstances());
+    private static Filter filter(Params params, boolean nonEmpty) {
+        return new Filter(Glob.containing(params.get(NAME_PART)), Glob.containing(params.get(GROUP_PART)), nonEmpty);
+    }
+
+    record Filter(Predicate<String> name, Predicate<String> group, boolean nonEmpty) {
+
+        /** Looks at the instances of other services than those on the page only if it must. */
+        Page<ServiceView> page(Discovery discovery, String namespace, Paging paging) {
+            return paging.of(discovery.keys(namespace).stream()
+                            .filter(key -> name.test(key.name()) && group.test(key.group()))
+                            .filter(key ->
+                                    !nonEmpty || discovery.serviceOrAbsent(key).hasInstances())
+                            .toList())
+                    .map(discovery::serviceOrAbsent);
+        }
     }
 }

@@ -239,10 +239,10 @@ public final class V1ServiceRoutes {
             byNamespace.put(namespace, new ArrayList<>());
         }
         int count = 0;
-        for (ServiceView view : discovery.services(namespace)) {
-            List<String> names = byNamespace.computeIfAbsent(view.key().namespace(), any -> new ArrayList<>());
-            if (wanted.test(view.key().groupedName())) {
-                names.add(view.key().groupedName());
+        for (ServiceKey key : discovery.keys(namespace)) {
+            List<String> names = byNamespace.computeIfAbsent(key.namespace(), any -> new ArrayList<>());
+            if (wanted.test(key.groupedName())) {
+                names.add(key.groupedName());
                 count++;
             }
         }

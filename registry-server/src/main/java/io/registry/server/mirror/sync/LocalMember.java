@@ -69,7 +69,7 @@ final class LocalMember implements Local {
     }
 
     List<ServiceKey> services() {
-        return discovery.services(null).stream().map(ServiceView::key).toList();
+        return List.copyOf(discovery.keys(null));
     }
 
     @Override
