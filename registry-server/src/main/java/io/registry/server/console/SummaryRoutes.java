@@ -179,7 +179,7 @@ final class SummaryRoutes {
         ServiceCounts visible = policy.mayInspect(call.caller(), Resource.EVERYTHING)
                 ? new ServiceCounts(own.services(), own.instances())
                 : services.namespaces().stream()
-                        .map(namespace -> ServiceCounts.of(services, policy, call.caller(), namespace))
+                        .map(namespace -> ServiceCounts.of(core.discovery(), policy, call.caller(), namespace))
                         .reduce(new ServiceCounts(0, 0), ServiceCounts::plus);
         List<MemberRow> members = membership.members().stream()
                 .sorted(Comparator.comparing(ClusterMember::http))

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -96,11 +97,20 @@ public final class Discovery {
     }
 
     /** Returns a live view of the keys of the {@link #services}, which is much cheaper to walk. */
-    public Collection<ServiceKey> keys(@Nullable String namespace) {
-        return Collections.unmodifiableCollection(
+    public SortedSet<ServiceKey> keys(@Nullable String namespace) {
+        return Collections.unmodifiableSortedSet(
                 namespace == null
                         ? services.services()
-                        : services.services(namespace).keySet());
+                        : services.services(namespace).navigableKeySet());
+    }
+
+    public int serviceCount(String namespace) {
+        return services.serviceCount(namespace);
+    }
+
+    /** Returns the sum of {@link ServiceView#size} in a namespace. */
+    public int listedCount(String namespace) {
+        return services.listedCount(namespace);
     }
 
     /** Returns a live view of the keys of a group's services. */

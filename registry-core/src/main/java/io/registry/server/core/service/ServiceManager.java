@@ -45,6 +45,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -209,8 +210,8 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
     }
 
     /** Returns a sorted live view of all services, safe to iterate during changes. */
-    public Collection<ServiceKey> services() {
-        return inOrder.keySet();
+    public SortedSet<ServiceKey> services() {
+        return inOrder.navigableKeySet();
     }
 
     /** Returns how often a service has been added or removed. From any thread. */

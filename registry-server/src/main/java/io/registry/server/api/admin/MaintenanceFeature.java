@@ -77,8 +77,7 @@ public final class MaintenanceFeature implements Feature {
     public void routes(Routes routes) {
         new SwitchRoutes(node.operators().switches(), node.switches()).addTo(routes);
         new NamespaceRoutes(node.operators().namespaces(), node.policy()).addTo(routes);
-        new VisibleNamespaces(node.operators().namespaces(), node.core().local().services(), node.policy())
-                .addTo(routes);
+        new VisibleNamespaces(node.operators().namespaces(), node.discovery(), node.policy()).addTo(routes);
         new LogRoutes(setLogLevel).addTo(routes);
         new ImportMarkRoutes(node.log(), node.core().local().store()).addTo(routes);
         backups.addTo(routes);

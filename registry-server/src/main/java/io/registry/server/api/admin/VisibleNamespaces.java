@@ -7,7 +7,7 @@ import io.registry.server.auth.Resource;
 import io.registry.server.auth.ServiceCounts;
 import io.registry.server.core.command.NamespaceOperator;
 import io.registry.server.core.model.naming.Namespace;
-import io.registry.server.core.service.ServiceManager;
+import io.registry.server.core.query.Discovery;
 import io.registry.server.http.Access;
 import io.registry.server.http.Cost;
 import io.registry.server.http.HttpCall;
@@ -39,11 +39,11 @@ final class VisibleNamespaces {
             @Nullable Integer entries) {}
 
     private final NamespaceOperator namespaces;
-    private final ServiceManager services;
+    private final Discovery discovery;
     private final AccessPolicy policy;
 
-    VisibleNamespaces(NamespaceOperator namespaces, ServiceManager services, AccessPolicy policy) {
-        this.services = services;
+    VisibleNamespaces(NamespaceOperator namespaces, Discovery discovery, AccessPolicy policy) {
+        this.discovery = discovery;
         this.namespaces = namespaces;
         this.policy = policy;
     }
@@ -77,7 +77,7 @@ final class VisibleNamespaces {
     private Row row(Principal caller, String id, boolean counts) {
         Namespace named = namespaces.find(id);
         ServiceCounts visible = counts && policy.mayBrowse(caller, Resource.namespace(id))
-                ? ServiceCounts.of(services, policy, caller, id)
+                ? ServiceCounts.of(discovery, policy, caller, id)
                 : null;
         boolean entries = counts && policy.mayBrowse(caller, Resource.entries(id));
         return new Row(
