@@ -330,7 +330,7 @@ public final class ConfigOperator {
             return Copy.CURRENT;
         }
         boolean hasNone = md5 == null || md5.isEmpty();
-        if (entry == null && !hasNone && isComplete() && state.isLost(key)) {
+        if (entry == null && md5 != null && isComplete() && state.isLost(key, md5)) {
             return Copy.LOST;
         }
         // A member that has not caught up may have stale text, which only helps a client that has none.

@@ -256,7 +256,12 @@ public record PersistentState(
     public boolean isLost(ConfigKey key) {
         return !configuration.containsKey(key)
                 && (isVersion2() || !FeatureLevel.isStored(this))
-                && !deletions.contains(key);
+                && !deletions.contains(key, "");
+    }
+
+    /** Like the other form, for a client that has the text with this MD5. One that a gray release has given it is not lost. */
+    public boolean isLost(ConfigKey key, String md5) {
+        return !md5.isEmpty() && isLost(key) && !deletions.contains(key, md5);
     }
 
     /** Whether commands apply as they do from 2.0.0 on. Members of 1.7.0, and their logs, lack those rules. */

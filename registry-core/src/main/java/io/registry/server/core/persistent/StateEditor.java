@@ -163,7 +163,7 @@ final class StateEditor {
         }
         ConfigEntry before = state.configuration().get(key);
         if (content == null && (before != null || state.isLost(key))) {
-            addTombstone(key);
+            addTombstone(key, "");
         }
         if (!alters(key, content)) {
             return configChange(key);
@@ -222,9 +222,9 @@ final class StateEditor {
         return content == null ? before != null : before == null || !content.hasContentOf(before);
     }
 
-    private void addTombstone(ConfigKey key) {
+    private void addTombstone(ConfigKey key, String md5) {
         if (state.isVersion2()) {
-            state = state.with(copy -> copy.deletions = copy.deletions.plus(key));
+            state = state.with(copy -> copy.deletions = copy.deletions.plus(key, md5));
         }
     }
 
@@ -250,11 +250,9 @@ final class StateEditor {
                         && content.entry().hasContentOf(before.entry())) {
             return configChange(key);
         }
-        // Without a base text, the clients that leave the release have none.
-        if (before != null
-                && texts.plain() == null
-                && (content == null || !content.rule().equals(before.rule()))) {
-            addTombstone(key);
+        // Without a base text, the clients that leave the release have none. Others may hold a lost one, and keep it.
+        if (before != null && texts.plain() == null) {
+            addTombstone(key, before.entry().md5());
         }
         // Later than all that a client may hold, whatever the clocks say.
         long at = Math.max(

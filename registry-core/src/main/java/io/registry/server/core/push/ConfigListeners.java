@@ -196,9 +196,7 @@ public final class ConfigListeners implements Consumer<RegistryEvent> {
     private boolean holdsLostText(Listener listener) {
         PersistentState state = store.state();
         ConfigKey key = listener.named.key();
-        return !listener.view.md5().isEmpty()
-                && state.isLost(key)
-                && state.texts(key).pick(listener.view.claims()) == null;
+        return state.isLost(key, listener.view.md5()) && state.texts(key).pick(listener.view.claims()) == null;
     }
 
     /** Counts the listeners on this member that have the text of a lost entry, by entry. */

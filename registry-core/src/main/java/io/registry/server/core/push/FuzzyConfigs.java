@@ -64,7 +64,7 @@ record FuzzyConfigs(PersistentStore store) implements FuzzyCatalog<ConfigKey> {
         if (event instanceof RegistryEvent.ConfigChanged config) {
             ConfigChange change = config.change();
             boolean present = change.after().plain() != null;
-            if (present != (change.before().plain() != null) || change.after().isAbsent()) {
+            if (present != (change.before().plain() != null) || change.after().isAbsent() && isGone(change.key())) {
                 changed.accept(change.key(), present);
             }
         }

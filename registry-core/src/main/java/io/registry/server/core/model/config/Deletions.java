@@ -12,6 +12,8 @@ import org.pcollections.TreePMap;
  * <p>The history cannot tell that: it can be switched off, evicted and purged, and a backup brings the deletions of
  * another cluster. A tombstone is a digest of the key, so all have one size and none reveals a name.
  *
+ * <p>A tombstone with an MD5 stands for that one text, and one with an empty MD5 for all texts of its entry.
+ *
  * @param digests by the number of the deletion, which rises
  * @param numbers by digest
  */
@@ -22,13 +24,13 @@ public record Deletions(TreePMap<Long, Long> digests, TreePMap<Long, Long> numbe
 
     public static final Deletions NONE = new Deletions(TreePMap.empty(), TreePMap.empty());
 
-    public boolean contains(ConfigKey key) {
-        return numbers.containsKey(digest(key));
+    public boolean contains(ConfigKey key, String md5) {
+        return numbers.containsKey(digest(key, md5));
     }
 
     /** Makes this the latest deletion, and forgets the oldest if there are too many. */
-    public Deletions plus(ConfigKey key) {
-        long digest = digest(key);
+    public Deletions plus(ConfigKey key, String md5) {
+        long digest = digest(key, md5);
         Long earlier = numbers.get(digest);
         Deletions room = earlier != null ? minus(earlier) : digests.size() < KEPT ? this : minus(digests.firstKey());
         return room.with(digests.isEmpty() ? 1 : digests.lastKey() + 1, digest);
@@ -44,8 +46,8 @@ public record Deletions(TreePMap<Long, Long> digests, TreePMap<Long, Long> numbe
     }
 
     /** No name contains a line break. */
-    private static long digest(ConfigKey key) {
-        String names = key.namespace() + "\n" + key.group() + "\n" + key.dataId();
+    private static long digest(ConfigKey key, String md5) {
+        String names = key.namespace() + "\n" + key.group() + "\n" + key.dataId() + (md5.isEmpty() ? "" : "\n" + md5);
         return ByteBuffer.wrap(Hashing.sha256()
                         .hashString(names, StandardCharsets.UTF_8)
                         .asBytes())

@@ -11,12 +11,12 @@ class DeletionsTest {
     void theLatestDeletionsAreKeptAndARepeatedOneCountsAsLatest() {
         Deletions deletions = Deletions.NONE;
         for (int i = 0; i < Deletions.KEPT; i++) {
-            deletions = deletions.plus(key(i));
+            deletions = deletions.plus(key(i), "");
         }
 
-        Deletions full = deletions.plus(key(0)).plus(key(Deletions.KEPT));
+        Deletions full = deletions.plus(key(0), "").plus(key(Deletions.KEPT), "");
 
-        assertThat(IntStream.rangeClosed(0, Deletions.KEPT).filter(i -> !full.contains(key(i))))
+        assertThat(IntStream.rangeClosed(0, Deletions.KEPT).filter(i -> !full.contains(key(i), "")))
                 .containsExactly(1);
         assertThat(full.digests()).hasSize(Deletions.KEPT);
         assertThat(full.numbers()).hasSize(Deletions.KEPT);
