@@ -19,6 +19,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +53,7 @@ final class LargeProposals {
 
     private final long heapBytesMax;
     private final Supplier<CompletionStage<?>> barrier;
+    private final BooleanSupplier lacksLeader;
     private final DistroTimer timer;
     private final LongSupplier nanos;
     private final Executor steps;
@@ -79,12 +81,14 @@ final class LargeProposals {
     LargeProposals(
             long heapBytesMax,
             Supplier<CompletionStage<?>> barrier,
+            BooleanSupplier lacksLeader,
             DistroTimer timer,
             LongSupplier nanos,
             Executor steps,
             HeldBack heldBack) {
         this.heapBytesMax = heapBytesMax;
         this.barrier = barrier;
+        this.lacksLeader = lacksLeader;
         this.timer = timer;
         this.nanos = nanos;
         this.steps = steps;
@@ -92,7 +96,8 @@ final class LargeProposals {
     }
 
     /**
-     * Makes a proposal of so many bytes, now or in its turn. Otherwise fails with {@code OVERLOADED}, and has not made it.
+     * Makes a proposal of so many bytes, now or in its turn. Otherwise fails with {@code OVERLOADED} or {@code
+     * NO_LEADER}, and has not made it.
      *
      * @param origin null for the server's own work
      */
@@ -225,6 +230,10 @@ final class LargeProposals {
     }
 
     private RegistryException refusal(@Nullable Origin origin, long others, int bytes, String max) {
+        // The entries ahead are then stuck for that reason, and no caller is to blame.
+        if (lacksLeader.getAsBoolean()) {
+            return Refusal.noLeader();
+        }
         if (origin != null) {
             heldBack.refused(origin, HeldBack.Work.CHANGES);
         }

@@ -155,7 +155,8 @@ public final class RaftLog implements PersistentLog {
             LongConsumer syncNanos)
             throws IOException {
         this.config = config;
-        this.large = new LargeProposals(largeBytesMax, () -> propose(BoundedLog.BARRIER), loop, nanos, steps, heldBack);
+        this.large = new LargeProposals(
+                largeBytesMax, () -> propose(BoundedLog.BARRIER), this::lacksLeader, loop, nanos, steps, heldBack);
         this.loop = loop;
         this.nanos = nanos;
         this.store = store;
@@ -569,6 +570,11 @@ public final class RaftLog implements PersistentLog {
     private @Nullable RaftMember openMember() {
         OpenLog open = current;
         return open == null ? null : open.member;
+    }
+
+    private boolean lacksLeader() {
+        RaftMember open = openMember();
+        return group != null && open != null && !open.hasLeader();
     }
 
     private void reopenLater(@Nullable RaftMember previous) {

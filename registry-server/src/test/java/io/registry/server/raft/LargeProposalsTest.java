@@ -32,9 +32,12 @@ class LargeProposalsTest {
     /** The entries in the log, by name. */
     private final Map<String, CompletableFuture<String>> log = new LinkedHashMap<>();
 
+    private boolean lacksLeader;
+
     private final LargeProposals proposals = new LargeProposals(
             8 * MB,
             () -> append("barrier"),
+            () -> lacksLeader,
             new RegistryLoop(time, 100),
             () -> time.monotonicMillis() * 1_000_000,
             time,
@@ -101,6 +104,25 @@ class LargeProposalsTest {
                 .hasMessageContaining("bytes of large changes in progress: 2097152 and 1048576 more")
                 .hasMessageEndingWith("nothing was written by this attempt");
         assertThat(log).isEmpty();
+    }
+
+    @Test
+    void withoutALeaderARefusalNamesThatCauseAndNoCaller() {
+        propose(OTHER, "stuck", 2 * MB);
+        lacksLeader = true;
+        String cause = Refusal.noLeader().getMessage();
+
+        for (int i = 0; i < 6; i++) {
+            CompletableFuture<String> waiting = propose(FLOOD, "waiting", MB);
+            time.advance(LargeProposals.WAIT_MAX);
+            assertThatThrownBy(() -> waiting.getNow("")).hasRootCauseMessage(cause);
+        }
+        flood(6);
+        assertThatThrownBy(() -> propose(FLOOD, "more", MB)).hasMessage(cause);
+
+        List<String> named = new ArrayList<>();
+        heldBack.collect(problem -> named.add(problem.subject()));
+        assertThat(named).isEmpty();
     }
 
     @Test
