@@ -5,6 +5,7 @@ import io.registry.api.error.RegistryException;
 import io.registry.server.auth.Rule;
 import io.registry.server.core.config.ChangeSet;
 import io.registry.server.core.config.ChangeSet.Item;
+import io.registry.server.core.config.ChangeSets;
 import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.core.config.Encryption;
 import io.registry.server.core.config.Heal;
@@ -75,10 +76,12 @@ final class UndoRoutes {
     }
 
     private Response preview(HttpCall call) {
-        ChangeSet.Result result = changeSets
-                .check(call, plan(call, Rule.INSPECT, ""), Rule.INSPECT)
-                .result();
-        return ChangeSetReport.response(result.isRefused() ? result : new ChangeSet.Result(null, result.outcomes()));
+        ChangeSets.Checked checked = changeSets.check(call, plan(call, Rule.INSPECT, ""), Rule.INSPECT);
+        if (checked.result().isRefused()) {
+            return ChangeSetReport.response(checked.result());
+        }
+        changeSets.sets().checkRoom(checked);
+        return ChangeSetReport.response(new ChangeSet.Result(null, checked.outcomes()));
     }
 
     private Response undo(HttpCall call) {

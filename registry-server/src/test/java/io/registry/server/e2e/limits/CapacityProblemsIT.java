@@ -2,6 +2,7 @@ package io.registry.server.e2e.limits;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.Http;
 import io.registry.server.testkit.Metrics;
@@ -9,6 +10,7 @@ import io.registry.server.testkit.MockReceiver;
 import io.registry.server.testkit.NamingClient;
 import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestServer;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,6 +28,7 @@ class CapacityProblemsIT {
     private static final long HEAP_BYTES = 384 << 20;
 
     private static final String ENTRIES = "/v1/cs/configs";
+    private static final String UNDO = "/v3/admin/cs/history/undo";
 
     @Test
     void aFullStateIsOneProblemOfTheClusterUntilThereIsRoomAgain() {
@@ -34,6 +37,7 @@ class CapacityProblemsIT {
             Http http = cluster.node(0).http();
             hook.await("target.added");
             String text = "x".repeat(50_000);
+            String deletion = deleteInASet(http, text.repeat(2));
             long nearlyFull = HEAP_BYTES / 100 * 85 / 100;
             int count = 0;
             while (Metrics.of(http).value("registry_persistent_bytes") < nearlyFull) {
@@ -47,6 +51,7 @@ class CapacityProblemsIT {
             }
 
             assertThat(response.expect(429).body()).contains("persistent state");
+            assertThat(http.get(UNDO, "id", deletion).expect(429).body()).contains("persistent state");
             JsonNode full = await(http, "state-limit", "critical", 2);
             assertThat(response.body())
                     .contains("at most " + full.at("/values/max").asString());
@@ -68,6 +73,7 @@ class CapacityProblemsIT {
 
             Await.until(
                     "there is room", SOON, () -> problems(http, "state-limit").isEmpty());
+            http.get(UNDO, "id", deletion).ok();
             hook.await("problem.ended");
             assertThat(hook.accepted().stream()
                             .filter(call -> call.data("subject").equals("state-limit")))
@@ -125,6 +131,18 @@ class CapacityProblemsIT {
 
     private static Http.Response publish(Http http, int number, String text) {
         return http.form("group", "G", "dataId", "e" + number, "content", text).post(ENTRIES);
+    }
+
+    /** Publishes and deletes an entry, and returns the id of the deletion's change set. */
+    private static String deleteInASet(Http http, String text) {
+        publish(http, -1, text).ok();
+        String set = "{\"entries\":[{\"groupName\":\"G\",\"dataId\":\"e-1\",\"delete\":true,\"expectedMd5\":\""
+                + ConfigOperator.md5(text) + "\"}]}";
+        return http.body("application/json", set.getBytes(StandardCharsets.UTF_8))
+                .post("/v3/admin/cs/config/changes")
+                .data()
+                .required("id")
+                .asString();
     }
 
     private static void remove(Http http, int from, int to) {
