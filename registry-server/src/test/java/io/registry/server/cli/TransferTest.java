@@ -21,7 +21,9 @@ import io.registry.server.testkit.Ports;
 import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -37,6 +39,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -644,6 +648,30 @@ class TransferTest {
             run.ends(2);
         }
         assertThat(markCount()).as("with that of the namespace").isEqualTo(copied + 1);
+    }
+
+    /** A member lets only a few large entries in at a time, so the items of one run are in each other's way. */
+    @Test
+    void anItemThatIsHeldBackKeepsTryingWhileOthersGetThrough() throws IOException {
+        String namespace = there.newNamespace();
+        inParallel(5, i -> there.publish(namespace, "e" + i, "first"));
+        Map<String, Integer> tries = new ConcurrentHashMap<>();
+        try (Stub busy = new Stub(exchange -> {
+            byte[] body = exchange.getRequestBody().readAllBytes();
+            exchange.setStreams(new ByteArrayInputStream(body), null);
+            Matcher entry = Pattern.compile("dataId=e(\\d)")
+                    .matcher(exchange.getRequestURI() + " " + new String(body, StandardCharsets.UTF_8));
+            if (exchange.getRequestMethod().equals("POST")
+                    && entry.find()
+                    && tries.merge(entry.group(), 1, Integer::sum) <= Integer.parseInt(entry.group(1))) {
+                RecordedNacos.send(exchange, 503, "large changes in progress");
+            } else {
+                Stub.forward(exchange, here, answer -> answer);
+            }
+        })) {
+            importing(there.address(), busy.address(), namespace, "").ends(0);
+        }
+        assertThat(tries).containsEntry("dataId=e4", 5);
     }
 
     private int markCount() {

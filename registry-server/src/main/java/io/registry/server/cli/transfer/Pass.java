@@ -68,6 +68,7 @@ final class Pass {
     private final Consumer<String> out;
     private final SortedMap<Item, Outcome> outcomes = new ConcurrentSkipListMap<>();
     private final Set<String> notes = new ConcurrentSkipListSet<>();
+    private final AtomicInteger successes = new AtomicInteger();
 
     Pass(
             boolean writes,
@@ -222,17 +223,26 @@ final class Pass {
 
     /** Runs a step, again if the server is busy, and returns whether it succeeded. A failure is the item's outcome. */
     boolean attempt(Item item, Step step) throws IOException, InterruptedException {
-        for (int retries = 0; ; retries++) {
+        int seen = successes.get();
+        int retries = 0;
+        while (true) {
             try {
                 step.run();
+                successes.incrementAndGet();
                 return true;
             } catch (RemoteException e) {
+                // A server that takes other items is not gone. It lets only a few large ones in at a time.
+                int now = successes.get();
+                if (e.status() == 503 && now != seen) {
+                    retries = 0;
+                }
+                seen = now;
                 if (!e.isTransient() || retries == RETRY_PAUSES.size()) {
                     checkServers(e);
                     leave(item, String.valueOf(e.getMessage()));
                     return false;
                 }
-                Workers.pause(RETRY_PAUSES.get(retries));
+                Workers.pause(RETRY_PAUSES.get(retries++));
             }
         }
     }
