@@ -1,6 +1,7 @@
 package io.registry.server.remote;
 
 import io.registry.server.codec.UntrustedText;
+import io.registry.server.core.query.Paging;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -333,7 +334,6 @@ public final class RemoteServer {
         return list(call, PAGE_SIZE, row, identity);
     }
 
-    /** {@code pageSize} is a power of ten. */
     <T> List<T> list(Call call, int pageSize, Row<T> row, Function<T, Object> identity)
             throws RemoteException, InterruptedException {
         int size = pageSize;
@@ -352,7 +352,7 @@ public final class RemoteServer {
                 if (!tooLong || size == 1) {
                     throw e;
                 }
-                size /= 10;
+                size = Math.max(size / 10, size > Paging.SIZE_MAX ? Paging.SIZE_MAX : 1);
             }
         }
         throw RemoteException.unusable(address() + " answered " + call + " with fewer items than it counts");
