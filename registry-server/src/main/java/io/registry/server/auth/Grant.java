@@ -1,6 +1,7 @@
 package io.registry.server.auth;
 
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * A permission in its parts. The names may hold {@code *}, which stands for any text.
@@ -18,10 +19,10 @@ public record Grant(
         boolean configuration,
         List<String> actions) {
 
-    public boolean covers(Resource resource) {
-        return (resource.configuration() ? configuration : services)
-                && Glob.fits(namespaceId, resource.namespace())
-                && Glob.fits(groupName, resource.group())
-                && Glob.fits(name, resource.service());
+    /** Returns a test of whether any of these names a resource, at a cost that does not grow with their number. */
+    public static Predicate<Resource> anyOf(List<Grant> grants) {
+        PermissionIndex index = PermissionIndex.of(
+                grants.stream().map(PermissionPattern::reading).toList());
+        return resource -> index.allows(Verb.DISCOVER, resource);
     }
 }

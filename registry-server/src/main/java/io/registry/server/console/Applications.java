@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +28,8 @@ final class Applications {
     record Match(Providers.Provider provider, boolean guessed) {}
 
     private final Core core;
-    private final List<Grant> readable;
+    private final boolean infers;
+    private final Predicate<Resource> readable;
     private final Map<String, Providers> byNamespace = new HashMap<>();
     private final Map<ClientId, Optional<String>> subscribers = new HashMap<>();
     private final Map<String, List<String>> namesByAddress = new HashMap<>();
@@ -36,7 +38,8 @@ final class Applications {
     /** An inferred name reveals a service, so it needs one of {@code readable}. */
     Applications(Core core, List<Grant> readable) {
         this.core = core;
-        this.readable = readable;
+        this.infers = !readable.isEmpty();
+        this.readable = Grant.anyOf(readable);
         this.everywhere = new Providers(core, any -> true);
     }
 
@@ -70,7 +73,7 @@ final class Applications {
     /** Returns the name of a subscriber that declares none, or null: that of what it registers, or else of its address. */
     @Nullable
     String inferred(String namespace, ClientId client, Consumers.Identity who) {
-        if (readable.isEmpty() || ApplicationNames.declared(who.application()) != null) {
+        if (!infers || ApplicationNames.declared(who.application()) != null) {
             return null;
         }
         return subscribers
@@ -89,7 +92,7 @@ final class Applications {
      */
     @Nullable
     String inferred(ConfigListenerView listener) {
-        if (readable.isEmpty() || ApplicationNames.declared(listener.application()) != null) {
+        if (!infers || ApplicationNames.declared(listener.application()) != null) {
             return null;
         }
         return onlyNameAt(listener.address(), listener.claims().address()).orElse(null);
@@ -117,12 +120,9 @@ final class Applications {
 
     /** Empty if the user may not see it, or if it is persistent, which is usually no client but a database or the like. */
     private String nameOf(Published main) {
-        return main.instance().ephemeral() && isReadable(main) ? ApplicationNames.inferred(main) : "";
-    }
-
-    private boolean isReadable(Published published) {
-        Resource service = Resource.of(published.service());
-        return readable.stream().anyMatch(grant -> grant.covers(service));
+        return main.instance().ephemeral() && readable.test(Resource.of(main.service()))
+                ? ApplicationNames.inferred(main)
+                : "";
     }
 
     /** Returns the name to show, sort and search by; empty if there is none. */

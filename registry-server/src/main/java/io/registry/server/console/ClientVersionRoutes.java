@@ -11,6 +11,7 @@ import io.registry.server.core.Core;
 import io.registry.server.core.client.ConnectionDetails;
 import io.registry.server.core.client.EurekaMark;
 import io.registry.server.core.command.ClientCatalog;
+import io.registry.server.core.command.ClientCatalog.Published;
 import io.registry.server.core.config.ConfigNames;
 import io.registry.server.core.push.ConfigListeners;
 import io.registry.server.core.push.HttpSubscriptions;
@@ -25,11 +26,13 @@ import io.registry.server.http.RecordJson;
 import io.registry.server.http.Response;
 import io.registry.server.http.Routes;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -47,9 +50,9 @@ final class ClientVersionRoutes {
 
     private record Query(@Nullable String namespace, List<Grant> readable) {
 
-        boolean shows(Resource resource) {
-            return (namespace == null || namespace.equals(resource.namespace()))
-                    && readable.stream().anyMatch(grant -> grant.covers(resource));
+        Predicate<Resource> shown() {
+            Predicate<Resource> granted = Grant.anyOf(readable);
+            return resource -> (namespace == null || namespace.equals(resource.namespace())) && granted.test(resource);
         }
     }
 
@@ -118,8 +121,7 @@ final class ClientVersionRoutes {
         Query query = new Query(call.params().get(NAMESPACE), policy.readable(call.caller()));
         ClusterCalls.Results<Part> results = parts.apply(query);
         // Every member knows these, and none keeps their versions.
-        Stream<ClientVersion> beating = services(query).stream()
-                .flatMap(service -> core.clientCatalog().publishedIn(service).stream())
+        Stream<ClientVersion> beating = published(query, query.shown())
                 .filter(each -> each.instance().ephemeral() && !ClientCatalog.isConnection(each.client()))
                 .map(each ->
                         ClientVersion.of(ApplicationNames.inferred(each), "", "http", EurekaMark.ipOf(each.instance())))
@@ -130,44 +132,50 @@ final class ClientVersionRoutes {
                 results.unreachable());
     }
 
-    private List<ServiceKey> services(Query query) {
-        return core.local().services().services().stream()
-                .filter(service -> query.shows(Resource.of(service)))
-                .toList();
+    private Stream<Published> published(Query query, Predicate<Resource> shown) {
+        return core.discovery().keys(query.namespace()).stream()
+                .filter(service -> shown.test(Resource.of(service)))
+                .flatMap(service -> core.clientCatalog().publishedIn(service).stream());
     }
 
     private Part local(Query query) {
+        Predicate<Resource> shown = query.shown();
         Applications names = new Applications(core, query.readable());
-        Providers providers = new Providers(core, service -> query.shows(Resource.of(service)));
+        Providers providers = new Providers(core, service -> shown.test(Resource.of(service)));
+        Predicate<ClientId> listed = shown.test(Resource.EVERYTHING) ? any -> true : usesAny(query, shown);
         Stream<ClientVersion> connected = core.clients().connections().entrySet().stream()
-                .flatMap(each -> ofConnection(each.getKey(), each.getValue(), query, providers, names).stream());
+                .filter(each -> listed.test(each.getKey()))
+                .map(each -> ofConnection(each.getKey(), each.getValue(), providers, names));
         Stream<ClientVersion> subscribed = subscriptions.all().stream()
-                .filter(each -> query.shows(Resource.of(each.service())))
+                .filter(each -> shown.test(Resource.of(each.service())))
                 .map(HttpSubscriptions.Subscription::endpoint)
                 .map(each -> ClientVersion.of(names.at(each.app(), each.ip()), each.agent(), "http", each.ip()));
-        Stream<ClientVersion> polling = polls.clients(key -> query.shows(Resource.of(key)))
+        Stream<ClientVersion> polling = polls.clients(key -> shown.test(Resource.of(key)))
                 .map(each -> ClientVersion.of(
                         names.at(each.application(), each.address()), each.version(), "http", each.address()));
         return new Part(summed(
                 Stream.concat(connected, Stream.concat(subscribed, polling).distinct())));
     }
 
-    private Optional<ClientVersion> ofConnection(
-            ClientId id, ConnectionDetails connection, Query query, Providers providers, Applications names) {
-        Providers.Provider provider = providers.registeredBy(id.value(), null);
-        if (provider == null
-                && !query.shows(Resource.EVERYTHING)
-                && core.pushes()
-                        .subscriptions(id, service -> query.shows(Resource.of(service)))
-                        .isEmpty()
-                && core.configListeners().entries(id).stream().noneMatch(key -> query.shows(Resource.of(key)))) {
-            return Optional.empty();
+    /** Starts from the services that are shown, so that those of other teams cost next to nothing. */
+    private Predicate<ClientId> usesAny(Query query, Predicate<Resource> shown) {
+        Set<String> users = new HashSet<>();
+        published(query, shown).forEach(each -> users.add(each.client()));
+        for (ServiceKey service : core.pushes().subscribedServices(key -> shown.test(Resource.of(key)))) {
+            core.pushes().forSubscribers(service, (client, clusters) -> users.add(client.value()));
         }
+        return id -> users.contains(id.value())
+                || core.configListeners().entries(id).stream().anyMatch(key -> shown.test(Resource.of(key)));
+    }
+
+    private static ClientVersion ofConnection(
+            ClientId id, ConnectionDetails connection, Providers providers, Applications names) {
+        Providers.Provider provider = providers.registeredBy(id.value(), null);
         String address = connection.address().apparent();
         String name = provider == null
                 ? names.at(connection.appName(), address, connection.address().declared())
                 : Applications.shown(connection.appName(), ApplicationNames.inferred(provider.main()));
-        return Optional.of(ClientVersion.of(name, connection.version(), "grpc", address));
+        return ClientVersion.of(name, connection.version(), "grpc", address);
     }
 
     private static List<ClientVersion> summed(Stream<ClientVersion> clients) {

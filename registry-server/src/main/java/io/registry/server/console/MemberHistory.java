@@ -100,18 +100,19 @@ final class MemberHistory {
             @Nullable String name,
             @Nullable Map<String, List<String>> synonyms) {
 
-        boolean permits(Event event) {
-            if (audit) {
-                return true;
-            }
+        Predicate<Event> permitted() {
+            Predicate<Resource> granted = Grant.anyOf(readable);
+            return event -> audit || granted.test(subjectOf(event));
+        }
+
+        private Resource subjectOf(Event event) {
             Resource entry = entryOf(event.kind(), Objects.requireNonNullElse(event.detail(), ""));
             ServiceName concerned = event.service() == null ? service : event.service();
-            Resource about = entry != null
+            return entry != null
                     ? entry
                     : concerned != null
                             ? Resource.of(concerned.key())
                             : Resource.namespace(Objects.requireNonNullElse(namespace, Resource.ALL));
-            return readable.stream().anyMatch(grant -> grant.covers(about));
         }
     }
 
@@ -193,6 +194,7 @@ final class MemberHistory {
         final List<Event> found = new ArrayList<>();
         final List<Integer> folded = new ArrayList<>(List.of(0));
         final Filter filter;
+        final Predicate<Event> permitted;
         final Predicate<String> isSought;
         final AddressSearch search;
         final long known;
@@ -207,6 +209,7 @@ final class MemberHistory {
 
         Scan(Filter filter, long known) {
             this.filter = filter;
+            this.permitted = filter.permitted();
             this.known = known;
             isSought = filter.ip() == null ? any -> true : Spellings.of(filter.ip());
             search = new AddressSearch(filter.search());
@@ -357,7 +360,7 @@ final class MemberHistory {
                         present(detail),
                         entry.count() == 0 ? null : entry.count(),
                         present(entry.resource()));
-                if (!filter.permits(event)) {
+                if (!permitted.test(event)) {
                     return;
                 }
                 if (filter.fold() && isGenerated(event)) {

@@ -16,6 +16,7 @@ import io.registry.server.testkit.Unique;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -201,6 +202,25 @@ class QuestionsTest {
                                     .get("/v3/admin/cs/listener", "namespaceId", prod, "ip", ip)
                                     .ok())
                             .contains(entry));
+        }
+    }
+
+    @Test
+    void aClientOfANamespaceRegistersOrSubscribesThere() {
+        try (NamingClient provider = NamingClient.on(server.port());
+                NamingClient consumer = NamingClient.on(server.port());
+                NamingClient stranger = NamingClient.on(server.port())) {
+            provider.namespace(prod).register("orders", "127.66.2.1", 80);
+            consumer.namespace(prod).subscribe("absent");
+            stranger.namespace(staging).register("orders", "127.66.2.2", 80);
+            stranger.namespace(staging).subscribe("orders");
+
+            assertThat(Pattern.compile(" grpc +(\\d+) ")
+                            .matcher(shell.ok("clients -n", prod))
+                            .results()
+                            .mapToInt(row -> Integer.parseInt(row.group(1)))
+                            .sum())
+                    .isEqualTo(2);
         }
     }
 
