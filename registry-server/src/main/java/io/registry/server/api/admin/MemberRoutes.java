@@ -5,6 +5,7 @@ import io.registry.api.error.RegistryException;
 import io.registry.distro.DistroStatus;
 import io.registry.distro.member.Member;
 import io.registry.distro.model.NodeId;
+import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.member.ClusterMember;
 import io.registry.server.core.member.HostPort;
 import io.registry.server.core.member.Membership;
@@ -38,7 +39,8 @@ final class MemberRoutes {
                     "state", "Only members in this state: UP or DOWN, in any case.")
             .map(state -> {
                 if (!STATES.contains(state.toUpperCase(Locale.ROOT))) {
-                    throw new RegistryException(ErrorCode.ILLEGAL_STATE, "Illegal state: " + state);
+                    throw new RegistryException(
+                            ErrorCode.ILLEGAL_STATE, "Illegal state: " + UntrustedText.truncate(state));
                 }
                 return state;
             });
