@@ -374,15 +374,7 @@ class ChangeOutcomesTest {
             assertThat(take(listener, "pool.yaml")).isEqualTo(ConfigOperator.md5("size: 1"));
             assertThat(back.join().ok()).isEqualTo("{\"code\":0,\"message\":\"success\",\"data\":true}");
 
-            String nid = versions(entry).get(0);
-            assertThat(shell.ok("config history", entry)).doesNotContain("of 2").containsOnlyOnce(group);
-            assertThat(SERVER.http().get(call("history/detail"), "nid", nid).ok())
-                    .contains("\"originalContent\":\"size: 2\"", "\"updatedContent\":\"size: 1\"");
-            var again = SERVER.http().start("POST", call("history/rollback"), "nid", nid, "heal", "always");
-            take(listener, "pool.yaml");
-            assertThat(take(listener, "pool.yaml")).isEqualTo(ConfigOperator.md5("size: 2"));
-            assertThat(again.join().data()).hasToString("{\"writes\":2}");
-
+            // Before more versions follow, since this server keeps only three for its webhooks to read.
             for (String write : List.of("rollback, write 1 of 2", "rollback, write 2 of 2")) {
                 assertThat(HOOK.await(write + ": " + group).body()).contains("pool.yaml");
                 Await.until(
@@ -393,6 +385,15 @@ class ChangeOutcomesTest {
                                 .ok()
                                 .contains("version=" + version + " " + write));
             }
+
+            String nid = versions(entry).get(0);
+            assertThat(shell.ok("config history", entry)).doesNotContain("of 2").containsOnlyOnce(group);
+            assertThat(SERVER.http().get(call("history/detail"), "nid", nid).ok())
+                    .contains("\"originalContent\":\"size: 2\"", "\"updatedContent\":\"size: 1\"");
+            var again = SERVER.http().start("POST", call("history/rollback"), "nid", nid, "heal", "always");
+            take(listener, "pool.yaml");
+            assertThat(take(listener, "pool.yaml")).isEqualTo(ConfigOperator.md5("size: 2"));
+            assertThat(again.join().data()).hasToString("{\"writes\":2}");
         }
     }
 
