@@ -57,7 +57,7 @@ final class ProductionGuide {
             String expected = Stream.of(shown.replaceAll("\\s", "").split("…+", -1))
                     .map(Pattern::quote)
                     .collect(Collectors.joining(".*?"));
-            return output.replaceAll("(?m)^writing to .*|\\s", "").matches(expected);
+            return output.replaceAll("\\s", "").matches(expected);
         }
     }
 
