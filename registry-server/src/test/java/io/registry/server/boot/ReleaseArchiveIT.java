@@ -275,7 +275,7 @@ class ReleaseArchiveIT {
             assertThat(unpacked("home.log")).isRegularFile();
             assertThat(server.log()).doesNotContain("[error]", "[warning]", "not used: REGISTRY_CLASS_CACHE");
             assertThat(threadsOf(server)).contains("registry-loop").noneMatch(name -> name.startsWith("registry-dns"));
-            assertCommandOpensNoLibrary(server);
+            assertCommandLoadsNoClassFromALibrary(server);
         }
 
         Path caches = directory.resolve("caches");
@@ -291,7 +291,7 @@ class ReleaseArchiveIT {
     }
 
     /** For one class that its archive lacks, the JVM opens all jars that stand before it. */
-    private static void assertCommandOpensNoLibrary(TestServer server) throws IOException, InterruptedException {
+    private static void assertCommandLoadsNoClassFromALibrary(TestServer server) throws IOException, InterruptedException {
         run(
                 "env",
                 "REGISTRY_CLASS_CACHE=" + BUILT_CLASSES,
