@@ -5,6 +5,7 @@ import io.registry.api.error.RegistryException;
 import io.registry.distro.port.Cancellable;
 import io.registry.distro.port.DistroTimer;
 import io.registry.server.core.event.Origin;
+import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.diagnostics.HeldBack;
 import io.registry.server.net.ip.CallerId;
 import io.registry.server.raft.port.Refusal;
@@ -12,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -26,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the large entries that this member has proposed and not yet applied. A single one always passes, and so do small
- * ones, whose number is limited elsewhere.
+ * ones, whose number is limited elsewhere, unless they would overtake a change of their entry.
  *
  * <ul>
  *   <li>Each is held in several forms, so all of them together get a share of the heap.
@@ -58,6 +60,7 @@ final class LargeProposals {
     private final LongSupplier nanos;
     private final Executor steps;
     private final HeldBack heldBack;
+    private final EntryOrder order;
     private final Lock lock = new ReentrantLock();
     private final Map<CallerId, Long> heapBytesByCaller = new HashMap<>();
 
@@ -93,6 +96,7 @@ final class LargeProposals {
         this.nanos = nanos;
         this.steps = steps;
         this.heldBack = heldBack;
+        this.order = new EntryOrder(steps);
     }
 
     /**
@@ -100,17 +104,21 @@ final class LargeProposals {
      * NO_LEADER}, and has not made it.
      *
      * @param origin null for the server's own work
+     * @param entries the configuration entries that it changes, which keep their {@link EntryOrder}
      */
-    <T> CompletionStage<T> admit(@Nullable Origin origin, int bytes, Supplier<CompletionStage<T>> proposal) {
-        if (bytes <= SMALL_BYTES_MAX) {
-            return proposal.get();
-        }
+    <T> CompletionStage<T> admit(
+            @Nullable Origin origin, List<ConfigKey> entries, int bytes, Supplier<CompletionStage<T>> proposal) {
         CallerId caller = origin == null ? NOBODY : origin.callerId();
+        if (bytes <= SMALL_BYTES_MAX) {
+            return entries.isEmpty()
+                    ? proposal.get()
+                    : locked(() -> order.take(caller, entries)).propose(proposal);
+        }
         long others = locked(() -> takeHeap(caller, bytes));
         if (others != 0) {
             throw refusal(origin, others, bytes, heapBytesMax + ", a share of the heap");
         }
-        return (origin == null ? staged(proposal) : inTurn(origin, bytes, proposal))
+        return (origin == null ? staged(proposal) : inTurn(origin, entries, bytes, proposal))
                 .whenComplete((done, failure) -> locked(() -> addHeap(caller, -bytes)));
     }
 
@@ -129,11 +137,17 @@ final class LargeProposals {
         return heapBytes += bytes;
     }
 
-    private <T> CompletionStage<T> inTurn(Origin origin, int bytes, Supplier<CompletionStage<T>> proposal) {
+    private <T> CompletionStage<T> inTurn(
+            Origin origin, List<ConfigKey> entries, int bytes, Supplier<CompletionStage<T>> proposal) {
         CallerId caller = origin.callerId();
         Turn turn = new Turn(bytes, new CompletableFuture<>());
-        if (locked(() -> enter(caller, turn))) {
-            return inLog(bytes, proposal);
+        // In one step, or a change could hold room in the log that an earlier one of its entry is waiting for.
+        EntryOrder.Place place = locked(() -> {
+            enter(caller, turn);
+            return order.take(caller, entries);
+        });
+        if (turn.granted().getNow(false)) {
+            return inLog(bytes, () -> place.propose(proposal));
         }
         long sinceNanos = nanos.getAsLong();
         Cancellable timeout = timer.after(WAIT_MAX, () -> change(() -> expire(caller, turn)));
@@ -143,21 +157,22 @@ final class LargeProposals {
                         granted -> {
                             timeout.cancel();
                             if (!granted) {
+                                place.leave();
                                 throw refusal(origin, locked(() -> logBytes), bytes, LOG_BYTES_MAX + " in the log");
                             }
                             heldBack.waited(origin, HeldBack.Work.CHANGES, nanos.getAsLong() - sinceNanos);
-                            return inLog(bytes, proposal);
+                            return inLog(bytes, () -> place.propose(proposal));
                         },
                         steps);
     }
 
-    /** Takes room in the log and returns true, or else queues the turn. */
-    private boolean enter(CallerId caller, Turn turn) {
+    /** Takes room in the log and grants the turn, or else queues it. */
+    private void enter(CallerId caller, Turn turn) {
         if (waiting.isEmpty() && takeLog(turn.bytes())) {
-            return true;
+            turn.granted().complete(true);
+        } else {
+            waiting.computeIfAbsent(caller, any -> new ArrayDeque<>()).add(turn);
         }
-        waiting.computeIfAbsent(caller, any -> new ArrayDeque<>()).add(turn);
-        return false;
     }
 
     private boolean takeLog(int bytes) {

@@ -9,10 +9,12 @@ import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.member.ClusterChanges;
 import io.registry.server.core.member.ClusterMember;
 import io.registry.server.core.member.Membership;
+import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.persistent.BoundedLog;
 import io.registry.server.core.persistent.CommandCodec;
 import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.ConfigCommand;
+import io.registry.server.core.persistent.ConfigStep;
 import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.core.persistent.PersistentChange;
 import io.registry.server.core.persistent.PersistentCommand;
@@ -624,7 +626,7 @@ public final class RaftLog implements PersistentLog {
         // A drain of many addresses is large too, and must not depend on what others publish.
         return command instanceof TrafficCommand
                 ? submit(entry, level)
-                : large.admit(origin(command), entry.length, () -> submit(entry, level));
+                : large.admit(origin(command), entries(command), entry.length, () -> submit(entry, level));
     }
 
     /** Returns the caller as far as the history records it, which has no protocol. */
@@ -633,6 +635,14 @@ public final class RaftLog implements PersistentLog {
                 ? Origin.of(Origin.Protocol.HTTP, write.context().address())
                         .as(write.context().user())
                 : null;
+    }
+
+    /** A rewind names none, and needs no order: it fails if the namespace has changed. */
+    private static List<ConfigKey> entries(PersistentCommand command) {
+        if (command instanceof ConfigCommand.ChangeConfigs set) {
+            return set.steps().stream().map(ConfigStep::key).toList();
+        }
+        return command instanceof ConfigCommand.OfEntry write ? List.of(write.key()) : List.of();
     }
 
     private CompletionStage<CommandResult> submit(byte[] entry, int level) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.registry.server.core.ManualTime;
 import io.registry.server.core.event.Origin;
 import io.registry.server.core.event.RegistryLoop;
+import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.diagnostics.HeldBack;
 import io.registry.server.raft.port.Refusal;
 import java.time.Duration;
@@ -81,6 +82,32 @@ class LargeProposalsTest {
         apply("flood2");
 
         assertThat(log).containsOnlyKeys("set");
+    }
+
+    @Test
+    void aChangeOvertakesNoEarlierOneThatItsCallerHasMadeOfTheEntry() {
+        flood(2);
+        propose(FLOOD, "shop.yaml", "timed out", MB);
+
+        propose(FLOOD, "shop.yaml", "second", 100);
+        propose(FLOOD, "shop.yaml", "third", 100);
+        propose(FLOOD, "another entry", 100);
+        propose(OTHER, "shop.yaml", "another caller", 100);
+        apply("flood0");
+
+        assertThat(log.keySet())
+                .containsExactly("flood1", "another entry", "another caller", "timed out", "second", "third");
+    }
+
+    @Test
+    void aChangeGoesOnWhenTheEarlierOneIsRefused() {
+        flood(2);
+        propose(FLOOD, "shop.yaml", "refused", MB);
+        propose(FLOOD, "shop.yaml", "small", 100);
+
+        time.advance(LargeProposals.WAIT_MAX);
+
+        assertThat(log.keySet()).containsExactly("flood0", "flood1", "small");
     }
 
     @Test
@@ -172,7 +199,13 @@ class LargeProposalsTest {
     }
 
     private CompletableFuture<String> propose(@Nullable Origin origin, String name, int bytes) {
-        return proposals.admit(origin, bytes, () -> append(name)).toCompletableFuture();
+        return propose(origin, name, name, bytes);
+    }
+
+    private CompletableFuture<String> propose(@Nullable Origin origin, String dataId, String name, int bytes) {
+        return proposals
+                .admit(origin, List.of(new ConfigKey("public", "G", dataId)), bytes, () -> append(name))
+                .toCompletableFuture();
     }
 
     private CompletableFuture<String> append(String name) {

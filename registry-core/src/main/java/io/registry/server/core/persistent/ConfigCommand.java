@@ -33,6 +33,11 @@ public sealed interface ConfigCommand extends PersistentCommand {
         WriteContext context();
     }
 
+    /** A change of one entry, or of its gray releases. */
+    sealed interface OfEntry extends Versioned {
+        ConfigKey key();
+    }
+
     /**
      * Creates or replaces a configuration entry without a version, as a restore does.
      *
@@ -65,7 +70,7 @@ public sealed interface ConfigCommand extends PersistentCommand {
      * @param replaces as in {@link PutConfig}; it must hold even if the edit changes nothing
      */
     record PublishConfig(
-            ConfigKey key, ConfigEdit edit, @Nullable String replaces, WriteContext context) implements Versioned {
+            ConfigKey key, ConfigEdit edit, @Nullable String replaces, WriteContext context) implements OfEntry {
         @Override
         public PersistentChange applyTo(StateEditor editor) {
             ConfigEntry before = editor.state().configuration().get(key);
@@ -85,7 +90,7 @@ public sealed interface ConfigCommand extends PersistentCommand {
             ConfigKey key,
             @Nullable String description,
             @Nullable List<String> tags,
-            WriteContext context) implements Versioned {
+            WriteContext context) implements OfEntry {
         @Override
         public PersistentChange applyTo(StateEditor editor) {
             ConfigEntry before = editor.state().configuration().get(key);
@@ -99,7 +104,7 @@ public sealed interface ConfigCommand extends PersistentCommand {
     }
 
     /** Removes a configuration entry and its gray releases, and records their versions. An absent one gets a tombstone. */
-    record DeleteConfig(ConfigKey key, WriteContext context) implements Versioned {
+    record DeleteConfig(ConfigKey key, WriteContext context) implements OfEntry {
         @Override
         public PersistentChange applyTo(StateEditor editor) {
             if (editor.state().texts(key).isAbsent()) {
@@ -110,7 +115,7 @@ public sealed interface ConfigCommand extends PersistentCommand {
     }
 
     /** Like {@link DeleteConfig}, unless the entry's text has another MD5. */
-    record DeleteConfigIf(ConfigKey key, String expectedMd5, WriteContext context) implements Versioned {
+    record DeleteConfigIf(ConfigKey key, String expectedMd5, WriteContext context) implements OfEntry {
         @Override
         public PersistentChange applyTo(StateEditor editor) {
             ConfigEntry before = editor.state().configuration().get(key);
@@ -126,7 +131,7 @@ public sealed interface ConfigCommand extends PersistentCommand {
      * @param expectedMd5 that of the present text, or empty for an absent entry; null for an unconditional write
      */
     record RollBackConfig(
-            ConfigKey key, long versionId, @Nullable String expectedMd5, WriteContext context) implements Versioned {
+            ConfigKey key, long versionId, @Nullable String expectedMd5, WriteContext context) implements OfEntry {
         @Override
         public PersistentChange applyTo(StateEditor editor) {
             ConfigVersion version = editor.state().history().version(versionId);
@@ -243,7 +248,7 @@ public sealed interface ConfigCommand extends PersistentCommand {
             @Nullable ConfigEdit edit,
             @Nullable String replaces,
             WriteContext context)
-            implements Versioned {
+            implements OfEntry {
         @Override
         public PersistentChange applyTo(StateEditor editor) {
             GrayReleases releases = editor.state().gray().of(key);
@@ -269,7 +274,7 @@ public sealed interface ConfigCommand extends PersistentCommand {
      *
      * @param grayMd5 that of the release's text; null for an unconditional write
      */
-    record StopGray(ConfigKey key, String name, @Nullable String grayMd5, WriteContext context) implements Versioned {
+    record StopGray(ConfigKey key, String name, @Nullable String grayMd5, WriteContext context) implements OfEntry {
         @Override
         public PersistentChange applyTo(StateEditor editor) {
             GrayRelease release = editor.state().gray().of(key).named(name);
@@ -292,7 +297,7 @@ public sealed interface ConfigCommand extends PersistentCommand {
             String name,
             String grayMd5,
             @Nullable String plainMd5,
-            WriteContext context) implements Versioned {
+            WriteContext context) implements OfEntry {
         @Override
         public PersistentChange applyTo(StateEditor editor) {
             ConfigTexts texts = editor.state().texts(key);
