@@ -251,7 +251,9 @@ final class StateEditor {
             return configChange(key);
         }
         // Without a base text, the clients that leave the release have none. Others may hold a lost one, and keep it.
-        if (before != null && texts.plain() == null) {
+        if (before != null
+                && texts.plain() == null
+                && (content == null || !content.rule().equals(before.rule()))) {
             addTombstone(key, before.entry().md5());
         }
         // Later than all that a client may hold, whatever the clocks say.

@@ -350,6 +350,17 @@ class ConfigOperatorTest {
         assertThat(copyOf("the last copy")).isEqualTo(ConfigOperator.Copy.STALE);
     }
 
+    @Test
+    void anEditOfAGrayReleaseTakesNoCopyOfItsEarlierTextAway() {
+        GrayOperator gray = member(FeatureLevel.SUPPORTED, 30, 0).gray();
+        GrayRule rule = GrayRules.of("r", GrayRule.Kind.ADDRESSES, "127.0.0.9");
+
+        await(gray.publish(ALICE, KEY, rule, text("recovered"), ""));
+        await(gray.publish(ALICE, KEY, rule, text("edited"), ""));
+
+        assertThat(copyOf("recovered")).isEqualTo(ConfigOperator.Copy.LOST);
+    }
+
     private ConfigOperator.Copy copyOf(String text) {
         return configuration.compare(KEY, new GrayClient("127.0.0.1", Map.of(), ""), ConfigOperator.md5(text));
     }
