@@ -199,10 +199,8 @@ public final class ClientProperties {
 
     /** An application's own properties may have any name. An indentation can be read as the name, and the rest as the value. */
     private static boolean hidesOurs(String name, String value) {
-        String ascii = ascii(name);
-        String line = ascii + ascii(value);
-        return line.startsWith(OWN)
-                || names().stream().flatMap(List::stream).anyMatch(own -> ascii.contains(own) || line.startsWith(own));
+        String start = ascii(name).isEmpty() && value.contains("=") ? ascii(value) : ascii(name);
+        return start.startsWith(OWN) || names().stream().flatMap(List::stream).anyMatch(start::startsWith);
     }
 
     private static String ascii(String text) {
