@@ -27,11 +27,11 @@ RUN netty=$(ls ../app/lib/grpc-netty-shaded-*.jar) \
  && find META-INF/native -name "*_$(uname -m | sed s/aarch64/aarch_64/).so" -exec mv {} ../native \; \
  && rm -r META-INF/native \
  && jar --create --no-manifest --no-compress --file "$netty" .
-WORKDIR /build/ratis
-# A layer is compressed as a whole, which shrinks the many small classes of this jar more than its own compression does.
-RUN ratis=$(ls ../app/lib/ratis-thirdparty-misc-*.jar) \
- && jar -xf "$ratis" \
- && jar --create --no-manifest --no-compress --file "$ratis" .
+WORKDIR /build/library
+# A layer is compressed as a whole, which shrinks the many small classes of a jar more than its own compression does.
+RUN for library in $(find ../app/lib -size +200k ! -name 'grpc-netty-shaded-*'); do \
+      jar -xf "$library" && jar --create --no-manifest --no-compress --file "$library" . && rm -r ./* || exit; \
+    done
 
 FROM $BASE
 # The operator of Nacos waits for the members with ping. Health checks of its compose files use curl.
