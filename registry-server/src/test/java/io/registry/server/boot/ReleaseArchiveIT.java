@@ -291,7 +291,8 @@ class ReleaseArchiveIT {
     }
 
     /** For one class that its archive lacks, the JVM opens all jars that stand before it. */
-    private static void assertCommandLoadsNoClassFromALibrary(TestServer server) throws IOException, InterruptedException {
+    private static void assertCommandLoadsNoClassFromALibrary(TestServer server)
+            throws IOException, InterruptedException {
         run(
                 "env",
                 "REGISTRY_CLASS_CACHE=" + BUILT_CLASSES,

@@ -135,8 +135,10 @@ class ProductionIT {
     }
 
     private void createUsers() {
-        assertThat(page.next("user create").runOn(own).lines()).allMatch(line -> line.matches("(writing|created|assigned) .*"));
-        assertThat(page.next("permission grant").runOn(own).lines()).allMatch(line -> line.matches("(writing|granted) .*"));
+        assertThat(page.next("user create").runOn(own).lines())
+                .allMatch(line -> line.matches("(writing|created|assigned) .*"));
+        assertThat(page.next("permission grant").runOn(own).lines())
+                .allMatch(line -> line.matches("(writing|granted) .*"));
         own.run("echo \"user = nacos:$(cat nacos.password)\" > login.curl");
     }
 
