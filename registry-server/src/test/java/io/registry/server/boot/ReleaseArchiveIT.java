@@ -308,6 +308,8 @@ class ReleaseArchiveIT {
         assertThat(Files.readAllLines(directory.resolve("loaded.log")))
                 .anyMatch(line -> line.contains(" picocli."))
                 .filteredOn(line -> line.contains("/lib/"))
+                // The cache of Java 25 takes no class that was compiled for Java 5.
+                .filteredOn(line -> Runtime.version().feature() < 25 || !line.contains("/lib/picocli-"))
                 .isEmpty();
     }
 
