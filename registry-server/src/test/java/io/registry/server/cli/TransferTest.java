@@ -553,6 +553,47 @@ class TransferTest {
         assertThat(here.text(namespace, "edited")).isEqualTo("here");
     }
 
+    /** The source comes back from an older backup, so the target has the only copy of a later entry. */
+    @Test
+    void followingKeepsAnEntryThatTheSourceHasLost() {
+        try (TestServer home = TestServer.start()) {
+            Side source = Side.of(home);
+            String namespace = source.newNamespace();
+            List.of("kept", "deleted").forEach(name -> source.publish(namespace, name, "first"));
+            byte[] backup =
+                    home.http().get("/v3/admin/core/ops/backup").expect(200).bytes();
+            source.publish(namespace, "later", "first");
+            try (TransferRun run = new TransferRun(
+                    "import --only=entries --follow --interval=1 --overwrite --namespaces=" + namespace + " --from="
+                            + home.address() + " --server=" + here.address(),
+                    source.password())) {
+                run.awaitOutput("following changes");
+                home.stop();
+                home.deleteData();
+                try (TestServer rebuilt = home.with("--registry.backup.await-restore=true")) {
+                    rebuilt.launch();
+                    Await.until("the backup is restored", WAIT, () -> restores(rebuilt, backup));
+
+                    run.awaitOutput("/G/later: ");
+                    assertThat(here.text(namespace, "later")).isEqualTo("first");
+
+                    Side restored = Side.of(rebuilt);
+                    restored.call(restored.entry("DELETE", namespace, "deleted"));
+                    run.awaitOutput("/G/deleted: deleted at the source, and so at the target");
+                }
+            }
+        }
+    }
+
+    private static boolean restores(TestServer server, byte[] backup) {
+        return server.passesProbe("liveness")
+                && server.http()
+                                .body("application/octet-stream", backup)
+                                .post("/v3/admin/core/ops/restore")
+                                .statusCode()
+                        == 200;
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"--follow --interval=1", "--follow --interval=1 --overwrite"})
     void followingRefusesASharpDropThatSpansRounds(String options) throws IOException {

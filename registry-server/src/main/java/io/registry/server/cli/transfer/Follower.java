@@ -224,6 +224,15 @@ final class Follower {
         return marks.change(item, theirs, ours);
     }
 
+    /** A source that was restored from a backup lacks the later entries, and their copies may be the last ones. */
+    private boolean isLost(Listed absent) throws RemoteException, InterruptedException {
+        return !entries.source().isNacos()
+                && entries.source().versions(absent).stream()
+                        .filter(version -> version.field("grayName").isEmpty())
+                        .limit(1)
+                        .noneMatch(latest -> latest.field("opType").startsWith("D"));
+    }
+
     private static String outlines(Listed from, Listed to) {
         return EntryCopy.outline(from) + " " + EntryCopy.outline(to);
     }
@@ -258,6 +267,10 @@ final class Follower {
             }
             if (!doubt.isEmpty()) {
                 return stays + "since the source " + doubt + " and may have lost its data";
+            }
+            if (isLost(from)) {
+                return "absent at the source; it stays at the target, since the source has no record of a deletion"
+                        + " and may have lost it";
             }
             String md5 = Objects.requireNonNull(present).md5();
             entries.target().server().call(entries.target().removal(to, md5));
