@@ -72,6 +72,22 @@ class LostEntriesTest {
         }
     }
 
+    /** Its end, or another rule, would take the same text from the listeners that it never reached. */
+    @Test
+    void theCommandStartsNoGrayReleaseOfALostEntry() {
+        Shell operator = new Shell(Map.of(ServerOptions.SERVER, shared.address()));
+        Object[] release = {group + "/lost", "canary", "--addresses=127.0.0.9", "--text=limit=5"};
+        try (ConfigClient holder = ConfigClient.on(shared, group)) {
+            assertThat(stale(holder, "lost")).isEmpty();
+
+            assertThat(operator.run("config gray start", release).is(2).err()).contains("lost", "config put");
+
+            operator.ok("config put", group + "/lost", "--text=limit=5");
+            operator.ok("config gray start", release);
+            operator.ok("config delete", group + "/lost");
+        }
+    }
+
     /** When one entry arrives, as in an import, Spring reads all of its entries again before it polls again. */
     @Test
     void aPollingClientKeepsItsTextBetweenTwoPolls() {
