@@ -252,21 +252,10 @@ class DisasterIT {
                 listener -> assertThat(listener.call("get", RULES, "G")).containsExactly("before"));
         assertGreeting("before");
         for (ServiceInUse service : services()) {
-            String[] name = service.name().split("@@", 2);
             await(
                     "both providers of " + service.name() + " are registered",
                     PROMISED,
-                    () -> cluster.node(0)
-                                    .http()
-                                    .get(
-                                            "/v3/admin/ns/client/service/publisher/list",
-                                            "groupName",
-                                            name[0],
-                                            "serviceName",
-                                            name[1])
-                                    .data()
-                                    .size()
-                            == 2);
+                    () -> service.publishers(cluster.node(0)).size() == 2);
         }
         operator.ok("config put " + GREETING + " --text greeting=after");
         operator.ok("config put G/" + RULES + " --text after");

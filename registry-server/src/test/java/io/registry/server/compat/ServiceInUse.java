@@ -1,6 +1,7 @@
 package io.registry.server.compat;
 
 import io.registry.server.cli.Shell;
+import io.registry.server.testkit.TestServer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -79,6 +80,17 @@ final class ServiceInUse implements AutoCloseable {
     /** Returns the name of the service with its group. */
     String name() {
         return framework.service();
+    }
+
+    /** Returns the ids of the connections that a member lists a provider for. */
+    List<String> publishers(TestServer member) {
+        String[] name = name().split("@@", 2);
+        return member.http()
+                .get("/v3/admin/ns/client/service/publisher/list", "groupName", name[0], "serviceName", name[1])
+                .data()
+                .valueStream()
+                .map(row -> row.required("clientId").asString())
+                .toList();
     }
 
     void assertNoFailure() {

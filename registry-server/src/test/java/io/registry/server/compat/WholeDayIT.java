@@ -308,7 +308,7 @@ class WholeDayIT {
 
     private void completeUpgrade() {
         upgrade(1);
-        Set<String> lost = connections(cluster.node(2));
+        Set<String> lost = cluster.node(2).connections();
         upgrade(2);
         assertThat(operator.ok("upgrade finalize")).contains("feature level " + FeatureLevel.SUPPORTED);
         awaitExpiry(lost);
@@ -376,7 +376,7 @@ class WholeDayIT {
 
     private void killLeader() {
         TestServer leader = cluster.leader();
-        Set<String> lost = connections(leader);
+        Set<String> lost = leader.connections();
         disrupt(leader::kill);
         awaitExpiry(lost);
     }
@@ -387,23 +387,12 @@ class WholeDayIT {
         await("the instances of " + lost + " expire", () -> Collections.disjoint(publishers(), lost));
     }
 
-    private static Set<String> connections(TestServer member) {
-        return Set.copyOf(
-                member.http().get("/v3/admin/core/loader/current").data().propertyNames());
-    }
-
     /** Returns the ids of the connections that any running member lists a provider for. */
     private Set<String> publishers() {
         Set<String> ids = new HashSet<>();
         for (TestServer member :
                 cluster.nodes().stream().filter(TestServer::isRunning).toList()) {
-            for (ServiceInUse service : services()) {
-                String[] name = service.name().split("@@", 2);
-                member.http()
-                        .get("/v3/admin/ns/client/service/publisher/list", "groupName", name[0], "serviceName", name[1])
-                        .data()
-                        .forEach(row -> ids.add(row.required("clientId").asString()));
-            }
+            services().forEach(service -> ids.addAll(service.publishers(member)));
         }
         return ids;
     }

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
@@ -340,6 +341,11 @@ public final class TestServer implements AutoCloseable {
     /** Returns {@code host:port}, as clients are configured. */
     public String address() {
         return place.address();
+    }
+
+    /** Returns the ids of its clients' gRPC connections. */
+    public Set<String> connections() {
+        return Set.copyOf(http().get("/v3/admin/core/loader/current").data().propertyNames());
     }
 
     /** Returns the process id. */
