@@ -41,6 +41,7 @@ final class LightClient implements Participant {
 
     private final List<String> addresses;
     private final Random random;
+    private final Map<String, String> headers;
     private final ListListener listListener;
     private final Map<String, View> known = new ConcurrentHashMap<>();
 
@@ -74,6 +75,12 @@ final class LightClient implements Participant {
      * @param addresses of the nodes, {@code host:port}; the first one is the first to be tried
      */
     LightClient(List<String> addresses, long seed, ListListener listListener) {
+        this(addresses, seed, "", listListener);
+    }
+
+    /** The same with the token of a login, unless that is empty. */
+    LightClient(List<String> addresses, long seed, String token, ListListener listListener) {
+        this.headers = token.isEmpty() ? Map.of("app", "unknown") : Map.of("app", "unknown", "accessToken", token);
         this.addresses = List.copyOf(addresses);
         this.random = new Random(seed);
         this.listListener = listListener;
@@ -336,7 +343,7 @@ final class LightClient implements Participant {
         return isSuccess(answer);
     }
 
-    private static boolean ask(SdkConnection to, String type, String service, Object... more) {
+    private boolean ask(SdkConnection to, String type, String service, Object... more) {
         return isSuccess(await(to.requestAsync(request(type, service, more))));
     }
 
@@ -364,7 +371,7 @@ final class LightClient implements Participant {
         return instance;
     }
 
-    private static byte[] request(String type, String service, Object... more) {
+    private byte[] request(String type, String service, Object... more) {
         Map<String, Object> body = new LinkedHashMap<>();
         body.put("headers", Map.of());
         body.put("namespace", "public");
@@ -374,7 +381,7 @@ final class LightClient implements Participant {
             body.put((String) more[i], more[i + 1]);
         }
         body.put("module", "naming");
-        return Envelope.of(type, Map.of("app", "unknown"), SdkConnection.CLIENT_IP, JSON.writeValueAsString(body))
+        return Envelope.of(type, headers, SdkConnection.CLIENT_IP, JSON.writeValueAsString(body))
                 .encoded();
     }
 

@@ -21,15 +21,17 @@ import java.util.concurrent.TimeUnit;
  *
  * <p><b>Threading</b>: one thread.
  */
-final class WatchedLists implements AutoCloseable {
+public final class WatchedLists implements AutoCloseable {
 
-    private static final String SERVICE = "watched";
+    public static final String SERVICE = "watched";
+
     private static final int CONNECTED = 24;
     private static final int BEATING = 6;
     private static final Duration THERE_MAX = Duration.ofMinutes(1);
     private static final int MAX_SHORT_LISTS_REPORTED = 20;
 
     private final TestCluster cluster;
+    private final String token;
     private final List<LightClient> clients = new ArrayList<>();
     private final List<BeatingClient> beating = new ArrayList<>();
     private final Set<String> alive = new TreeSet<>();
@@ -41,10 +43,16 @@ final class WatchedLists implements AutoCloseable {
 
     /** Has clients register, and waits until each of them knows all. */
     WatchedLists(TestCluster cluster) {
+        this(cluster, "");
+    }
+
+    /** The same with the token of a login for the gRPC clients. Those that beat call as the administrator. */
+    public WatchedLists(TestCluster cluster, String token) {
         this.cluster = cluster;
+        this.token = token;
         for (int i = 0; i < CONNECTED; i++) {
             String address = "10.5.0." + i + ":8080";
-            LightClient client = new LightClient(nodesFrom(i), i, this::onList);
+            LightClient client = new LightClient(nodesFrom(i), i, token, this::onList);
             clients.add(client);
             alive.add(address);
             client.publish(SERVICE, Set.of(address));
@@ -71,14 +79,14 @@ final class WatchedLists implements AutoCloseable {
     }
 
     /** Lets something happen to the cluster, and waits until all clients are settled again. */
-    void during(String what, Runnable event) {
+    public void during(String what, Runnable event) {
         now = what;
         event.run();
         awaitAll();
     }
 
     /** Fails where a list was too short. */
-    void assertComplete() {
+    public void assertComplete() {
         assertThat(tooShort).as("lists that lack who is there").isEmpty();
     }
 
@@ -116,7 +124,7 @@ final class WatchedLists implements AutoCloseable {
     }
 
     private void comeAndGo() {
-        LightClient client = new LightClient(nodesFrom(1), CONNECTED, (service, addresses) -> {});
+        LightClient client = new LightClient(nodesFrom(1), CONNECTED, token, (service, addresses) -> {});
         boolean there = false;
         while (!isEnding()) {
             there = !there;
