@@ -6,7 +6,7 @@ import java.util.List;
 /** Spring Cloud Alibaba, with Nacos's load balancer. */
 final class SpringFramework implements Framework {
 
-    private static final SpringRelease LATEST = new SpringRelease("4.0.0", "2025.1.0", "2025.1.0.0");
+    static final SpringRelease LATEST = new SpringRelease("4.0.0", "2025.1.0", "2025.1.0.0");
 
     private final ForeignApplication application;
     private final String registry;
