@@ -132,9 +132,14 @@ public final class RegistryLoop implements DistroTimer {
 
     @Override
     public Cancellable after(Duration delay, Runnable task) {
-        ScheduledFuture<?> future =
-                thread.schedule(() -> post(task), Math.max(0, delay.toNanos()), TimeUnit.NANOSECONDS);
-        return () -> future.cancel(false);
+        try {
+            ScheduledFuture<?> future =
+                    thread.schedule(() -> post(task), Math.max(0, delay.toNanos()), TimeUnit.NANOSECONDS);
+            return () -> future.cancel(false);
+        } catch (RejectedExecutionException e) {
+            // The node is stopping, and has dropped its other timers too.
+            return () -> {};
+        }
     }
 
     public void assertInLoop() {

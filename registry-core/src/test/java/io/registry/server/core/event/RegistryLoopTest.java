@@ -176,6 +176,20 @@ class RegistryLoopTest {
     }
 
     @Test
+    void aTurnThatSetsATimerDuringTheStopDoesNotFail() {
+        List<String> steps = new ArrayList<>();
+
+        loop.post(() -> {
+            thread.shutdownNow();
+            loop.after(Duration.ZERO, () -> steps.add("timer")).cancel();
+            steps.add("rest of the turn");
+        });
+
+        assertThat(steps).containsExactly("rest of the turn");
+        assertThat(loop.failures()).isZero();
+    }
+
+    @Test
     void theAssertionFailsOutsideATurn() {
         assertThatThrownBy(loop::assertInLoop).isInstanceOf(IllegalStateException.class);
         loop.call(() -> {
