@@ -103,6 +103,10 @@ public final class ClientProperties {
     /** As a reader leaves it, and as {@code Properties.load} makes it of bytes. */
     private static final Pattern BYTE_ORDER_MARK = Pattern.compile("^(\ufeff|\u00ef\u00bb\u00bf)");
 
+    /** Spaces beyond ASCII, as a reader leaves them and as {@code Properties.load} makes them of UTF-8 or GBK. */
+    private static final Pattern INDENTATION =
+            Pattern.compile("([\\p{Z}\\p{Cf}]|\u00c2\u00a0|\u00e2\u0080.|\u00e3\u0080\u0080|\u00a1\u00a1)+");
+
     private record Property(List<String> names, BiConsumer<RegistryClient, Entry> reader) {
 
         /** One that is read in combination with others. */
@@ -199,7 +203,7 @@ public final class ClientProperties {
 
     /** An application's own properties may have any name. An indentation can be read as the name, and the rest as the value. */
     private static boolean hidesOurs(String name, String value) {
-        String start = ascii(name).isEmpty() && value.contains("=") ? ascii(value) : ascii(name);
+        String start = ascii(INDENTATION.matcher(name).matches() ? value : name);
         return start.startsWith(OWN) || names().stream().flatMap(List::stream).anyMatch(start::startsWith);
     }
 

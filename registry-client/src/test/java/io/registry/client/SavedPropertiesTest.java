@@ -31,7 +31,7 @@ class SavedPropertiesTest {
                 "\ufeff\r\n# \u6ce8\u91ca\r\nnamespace=prod",
                 "//namespace\u6ce8\u91ca\n;namespace\u6ce8\u91ca\nnamespace=prod",
                 "\u63cf\u8ff0=orders\nshop.\u673a\u623f=east\nnamespace=prod",
-                "\u8ba2\u5355.password=x\n\u955c\u50cf=registry.example.com:5000\nnamespace=prod"
+                "\u8ba2\u5355.password=x\n\u955c\u50cf=registry.example.com:5000/a?b=c\nnamespace=prod"
             })
     void theNamespaceIsReadFromBytesAndFromCharacters(String lines) throws IOException {
         String text = lines + "\nserverAddr=a";
@@ -46,6 +46,9 @@ class SavedPropertiesTest {
     @CsvSource(delimiter = '|', textBlock = """
             '\u00a0\u00a0password=hush'   | UTF-8    | U+00C2
             '\u00a0 \u00a0 password=hush' | UTF-8    | U+00C2
+            '\u00a0 password: hush'       | UTF-8    | U+00C2
+            '\u3000 password hush'        | UTF-8    | U+00E3
+            '\u3000 password\uff1dhush'   | GBK      | U+00A1
             pass\u200bword=hush           | UTF-8    | U+00E2
             password\uff1dhush            | UTF-8    | U+00EF
             '\u3000password=hush'         | GBK      | U+00A1
