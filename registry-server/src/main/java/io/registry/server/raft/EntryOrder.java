@@ -13,7 +13,8 @@ import java.util.function.Supplier;
 
 /**
  * Lets a caller's changes of one entry reach the log in the order of their arrival. A large change can wait for longer than
- * its caller does, and would otherwise overwrite the next one after that was acknowledged.
+ * its caller does, and would otherwise overwrite the next one after that was acknowledged. A change keeps its place
+ * until it is answered, because a follower forwards over several connections.
  *
  * <p><b>Threading</b>: one thread at a time may {@link #take} a place; everything else is thread-safe.
  */
@@ -21,14 +22,19 @@ final class EntryOrder {
 
     private record Subject(CallerId caller, ConfigKey entry) {}
 
-    /** The latest change of each subject, until it has reached the log or was refused. */
-    private final Map<Subject, CompletableFuture<Boolean>> unsent = new ConcurrentHashMap<>();
+    /** The latest change of each subject, until it is answered. */
+    private final Map<Subject, CompletableFuture<Boolean>> unanswered = new ConcurrentHashMap<>();
 
     private final Executor steps;
 
     /** {@code steps} proposes the changes that have waited. */
     EntryOrder(Executor steps) {
         this.steps = steps;
+    }
+
+    /** Returns whether a change of one of the entries has a place. */
+    boolean isTaken(CallerId caller, List<ConfigKey> entries) {
+        return entries.stream().anyMatch(entry -> unanswered.containsKey(new Subject(caller, entry)));
     }
 
     Place take(CallerId caller, List<ConfigKey> entries) {
@@ -38,7 +44,7 @@ final class EntryOrder {
                 .toList());
     }
 
-    /** Must be left, either by a proposal or without one. */
+    /** Only its proposal frees it. */
     final class Place {
         private final List<Subject> subjects;
         private final CompletableFuture<Boolean> left = new CompletableFuture<>();
@@ -47,29 +53,20 @@ final class EntryOrder {
         private Place(List<Subject> subjects) {
             this.subjects = subjects;
             this.earlier = CompletableFuture.allOf(subjects.stream()
-                    .map(subject -> unsent.put(subject, left))
+                    .map(subject -> unanswered.put(subject, left))
                     .filter(Objects::nonNull)
                     .toArray(CompletableFuture<?>[]::new));
         }
 
         /** Makes the proposal once the earlier changes have left their places. */
         <T> CompletionStage<T> propose(Supplier<CompletionStage<T>> proposal) {
-            return earlier.isDone()
-                    ? proposeNow(proposal)
-                    : earlier.thenComposeAsync(any -> proposeNow(proposal), steps);
-        }
-
-        private <T> CompletionStage<T> proposeNow(Supplier<CompletionStage<T>> proposal) {
-            try {
-                return proposal.get();
-            } finally {
-                leave();
-            }
-        }
-
-        void leave() {
-            subjects.forEach(subject -> unsent.remove(subject, left));
-            left.complete(true);
+            CompletionStage<T> answer = earlier.isDone()
+                    ? earlier.thenCompose(any -> proposal.get())
+                    : earlier.thenComposeAsync(any -> proposal.get(), steps);
+            return answer.whenComplete((done, failure) -> {
+                subjects.forEach(subject -> unanswered.remove(subject, left));
+                left.complete(true);
+            });
         }
     }
 }

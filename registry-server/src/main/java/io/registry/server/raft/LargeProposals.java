@@ -110,16 +110,21 @@ final class LargeProposals {
             @Nullable Origin origin, List<ConfigKey> entries, int bytes, Supplier<CompletionStage<T>> proposal) {
         CallerId caller = origin == null ? NOBODY : origin.callerId();
         if (bytes <= SMALL_BYTES_MAX) {
-            return entries.isEmpty()
-                    ? proposal.get()
-                    : locked(() -> order.take(caller, entries)).propose(proposal);
+            return origin != null && awaitsEarlier(origin, entries)
+                    ? inOrder(origin, entries, bytes, proposal)
+                    : proposal.get();
         }
         long others = locked(() -> takeHeap(caller, bytes));
         if (others != 0) {
             throw refusal(origin, others, bytes, heapBytesMax + ", a share of the heap");
         }
-        return (origin == null ? staged(proposal) : inTurn(origin, entries, bytes, proposal))
+        return (origin == null ? staged(proposal) : inOrder(origin, entries, bytes, proposal))
                 .whenComplete((done, failure) -> locked(() -> addHeap(caller, -bytes)));
+    }
+
+    /** Returns whether a change of these entries would wait for an earlier one of its caller. */
+    boolean awaitsEarlier(Origin origin, List<ConfigKey> entries) {
+        return order.isTaken(origin.callerId(), entries);
     }
 
     /** Returns 0, or else what the others hold. A caller that holds little still gets in beside one that holds all. */
@@ -137,42 +142,56 @@ final class LargeProposals {
         return heapBytes += bytes;
     }
 
-    private <T> CompletionStage<T> inTurn(
+    /** The place comes before the turn, so that a change takes no room in the log while it waits for an earlier one. */
+    private <T> CompletionStage<T> inOrder(
             Origin origin, List<ConfigKey> entries, int bytes, Supplier<CompletionStage<T>> proposal) {
+        long sinceNanos = nanos.getAsLong();
+        boolean waits = awaitsEarlier(origin, entries);
+        return locked(() -> order.take(origin.callerId(), entries)).propose(() -> {
+            long waited = nanos.getAsLong() - sinceNanos;
+            if (waited > WAIT_MAX.toNanos()) {
+                throw refusal(
+                        origin, "earlier changes of the entry by this caller: still in progress", "fewer at a time");
+            }
+            if (waits) {
+                heldBack.waited(origin, HeldBack.Work.CHANGES, waited);
+            }
+            return bytes <= SMALL_BYTES_MAX
+                    ? proposal.get()
+                    : inTurn(origin, bytes, WAIT_MAX.minusNanos(waited), proposal);
+        });
+    }
+
+    private <T> CompletionStage<T> inTurn(
+            Origin origin, int bytes, Duration waitMax, Supplier<CompletionStage<T>> proposal) {
         CallerId caller = origin.callerId();
         Turn turn = new Turn(bytes, new CompletableFuture<>());
-        // In one step, or a change could hold room in the log that an earlier one of its entry is waiting for.
-        EntryOrder.Place place = locked(() -> {
-            enter(caller, turn);
-            return order.take(caller, entries);
-        });
-        if (turn.granted().getNow(false)) {
-            return inLog(bytes, () -> place.propose(proposal));
+        if (locked(() -> enter(caller, turn))) {
+            return inLog(bytes, proposal);
         }
         long sinceNanos = nanos.getAsLong();
-        Cancellable timeout = timer.after(WAIT_MAX, () -> change(() -> expire(caller, turn)));
+        Cancellable timeout = timer.after(waitMax, () -> change(() -> expire(caller, turn)));
         change(() -> {});
         return turn.granted()
                 .thenComposeAsync(
                         granted -> {
                             timeout.cancel();
                             if (!granted) {
-                                place.leave();
                                 throw refusal(origin, locked(() -> logBytes), bytes, LOG_BYTES_MAX + " in the log");
                             }
                             heldBack.waited(origin, HeldBack.Work.CHANGES, nanos.getAsLong() - sinceNanos);
-                            return inLog(bytes, () -> place.propose(proposal));
+                            return inLog(bytes, proposal);
                         },
                         steps);
     }
 
-    /** Takes room in the log and grants the turn, or else queues it. */
-    private void enter(CallerId caller, Turn turn) {
+    /** Takes room in the log and returns true, or else queues the turn. */
+    private boolean enter(CallerId caller, Turn turn) {
         if (waiting.isEmpty() && takeLog(turn.bytes())) {
-            turn.granted().complete(true);
-        } else {
-            waiting.computeIfAbsent(caller, any -> new ArrayDeque<>()).add(turn);
+            return true;
         }
+        waiting.computeIfAbsent(caller, any -> new ArrayDeque<>()).add(turn);
+        return false;
     }
 
     private boolean takeLog(int bytes) {
@@ -245,6 +264,11 @@ final class LargeProposals {
     }
 
     private RegistryException refusal(@Nullable Origin origin, long others, int bytes, String max) {
+        return refusal(
+                origin, "bytes of large changes in progress: " + others + " and " + bytes + " more", "at most " + max);
+    }
+
+    private RegistryException refusal(@Nullable Origin origin, String found, String expected) {
         // The entries ahead are then stuck for that reason, and no caller is to blame.
         if (lacksLeader.getAsBoolean()) {
             return Refusal.noLeader();
@@ -254,8 +278,7 @@ final class LargeProposals {
         }
         return new RegistryException(
                 ErrorCode.OVERLOADED,
-                "bytes of large changes in progress: " + others + " and " + bytes + " more (expected: at most " + max
-                        + "; try again later); nothing was written by this attempt");
+                found + " (expected: " + expected + "; try again later); nothing was written by this attempt");
     }
 
     private static <T> CompletionStage<T> staged(Supplier<CompletionStage<T>> proposal) {

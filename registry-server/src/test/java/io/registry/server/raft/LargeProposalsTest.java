@@ -95,8 +95,28 @@ class LargeProposalsTest {
         propose(OTHER, "shop.yaml", "another caller", 100);
         apply("flood0");
 
-        assertThat(log.keySet())
-                .containsExactly("flood1", "another entry", "another caller", "timed out", "second", "third");
+        // A follower forwards over several connections, so only the answer shows that a change is ahead.
+        for (String next : List.of("timed out", "second", "third")) {
+            assertThat(log).containsOnlyKeys("flood1", "another entry", "another caller", next);
+            apply(next);
+        }
+    }
+
+    @Test
+    void aChangeThatHasWaitedTooLongForEarlierOnesOfItsEntryIsRefused() {
+        propose(FLOOD, "shop.yaml", "slow", MB);
+        List<CompletableFuture<String>> late = IntStream.range(0, 3)
+                .mapToObj(i -> propose(FLOOD, "shop.yaml", "late", i == 0 ? MB : 100))
+                .toList();
+        time.advance(LargeProposals.WAIT_MAX.plusMillis(1));
+        propose(FLOOD, "shop.yaml", "recent", 100);
+        assertThat(log).containsOnlyKeys("slow");
+
+        apply("slow");
+
+        assertThat(log).containsOnlyKeys("recent");
+        assertThat(late).allMatch(CompletableFuture::isCompletedExceptionally);
+        assertThatThrownBy(late.get(0)::join).hasMessageContaining("nothing was written");
     }
 
     @Test
@@ -186,6 +206,21 @@ class LargeProposalsTest {
             time.advance(Duration.ofSeconds(1));
         }
         time.advance(LargeProposals.WAIT_MAX);
+
+        List<String> named = new ArrayList<>();
+        heldBack.collect(problem -> named.add(problem.subject()));
+        assertThat(named).containsExactly("127.0.0.66");
+    }
+
+    @Test
+    void aCallerThatFloodsOneEntryIsNamed() {
+        for (int i = 0; i < 30; i++) {
+            propose(FLOOD, "shop.yaml", "text" + i, MB / 4);
+            time.advance(Duration.ofSeconds(1));
+            if (i >= 5) {
+                apply("text" + (i - 5));
+            }
+        }
 
         List<String> named = new ArrayList<>();
         heldBack.collect(problem -> named.add(problem.subject()));
