@@ -629,6 +629,12 @@ public final class RaftLog implements PersistentLog {
                 : large.admit(origin(command), entries(command), entry.length, () -> submit(entry, level));
     }
 
+    @Override
+    public boolean awaitsEarlier(PersistentCommand command) {
+        Origin origin = origin(command);
+        return origin != null && large.awaitsEarlier(origin, entries(command));
+    }
+
     /** Returns the caller as far as the history records it, which has no protocol. */
     private static @Nullable Origin origin(PersistentCommand command) {
         return command instanceof ConfigCommand.Versioned write

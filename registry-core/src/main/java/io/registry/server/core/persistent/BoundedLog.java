@@ -88,7 +88,10 @@ public final class BoundedLog extends ForwardingLog {
             return log.propose(command);
         }
         PersistentStore.DryRun first = store.dryRun(command);
-        if (first.edits() || !command.isSkippedWithoutEffect()) {
+        // The barrier would pass a change that waits, and which this one is meant to undo.
+        if (first.edits()
+                || !command.isSkippedWithoutEffect()
+                || first.result() != CommandResult.CONFLICT && log.awaitsEarlier(command)) {
             return propose(command, first);
         }
         return log.propose(BARRIER).thenCompose(ordered -> {

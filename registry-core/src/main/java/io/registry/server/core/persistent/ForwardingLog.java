@@ -15,6 +15,11 @@ public abstract class ForwardingLog implements PersistentLog {
     }
 
     @Override
+    public boolean awaitsEarlier(PersistentCommand command) {
+        return log.awaitsEarlier(command);
+    }
+
+    @Override
     public void checkRoom(PersistentCommand command) {
         log.checkRoom(command);
     }

@@ -34,6 +34,11 @@ public interface PersistentLog extends AutoCloseable {
      */
     CompletionStage<CommandResult> propose(PersistentCommand command);
 
+    /** Returns whether a command would wait for an earlier one of its caller, which others may pass. Thread-safe. */
+    default boolean awaitsEarlier(PersistentCommand command) {
+        return false;
+    }
+
     /** Throws {@code OVER_LIMIT} if {@link #propose} would find no room for a command in the state. */
     default void checkRoom(PersistentCommand command) {}
 
