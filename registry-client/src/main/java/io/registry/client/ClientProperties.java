@@ -204,7 +204,10 @@ public final class ClientProperties {
     /** An application's own properties may have any name. An indentation can be read as the name, and the rest as the value. */
     private static boolean hidesOurs(String name, String value) {
         String start = ascii(INDENTATION.matcher(name).matches() ? value : name);
-        return start.startsWith(OWN) || names().stream().flatMap(List::stream).anyMatch(start::startsWith);
+        return start.startsWith(OWN)
+                || names().stream()
+                        .flatMap(List::stream)
+                        .anyMatch(ours -> start.startsWith(ours) && !name.startsWith(ours + "."));
     }
 
     private static String ascii(String text) {

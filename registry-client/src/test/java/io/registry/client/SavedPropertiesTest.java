@@ -30,6 +30,7 @@ class SavedPropertiesTest {
                 "\ufeff#\u6ce8\u91ca\r\nnamespace=prod ",
                 "\ufeff\r\n# \u6ce8\u91ca\r\nnamespace=prod",
                 "//namespace\u6ce8\u91ca\n;namespace\u6ce8\u91ca\nnamespace=prod",
+                "username.\u8bf4\u660e=x\nnamespace.\u8bf4\u660e=y\nnamespace=prod",
                 "\u63cf\u8ff0=orders\nshop.\u673a\u623f=east\nnamespace=prod",
                 "\u8ba2\u5355.password=x\n\u955c\u50cf=registry.example.com:5000/a?b=c\nnamespace=prod"
             })
