@@ -109,16 +109,15 @@ final class LargeProposals {
     <T> CompletionStage<T> admit(
             @Nullable Origin origin, List<ConfigKey> entries, int bytes, Supplier<CompletionStage<T>> proposal) {
         CallerId caller = origin == null ? NOBODY : origin.callerId();
+        boolean waits = origin != null && awaitsEarlier(origin, entries);
         if (bytes <= SMALL_BYTES_MAX) {
-            return origin != null && awaitsEarlier(origin, entries)
-                    ? inOrder(origin, entries, bytes, proposal)
-                    : proposal.get();
+            return origin != null && waits ? inOrder(origin, entries, bytes, waits, proposal) : proposal.get();
         }
         long others = locked(() -> takeHeap(caller, bytes));
         if (others != 0) {
             throw refusal(origin, others, bytes, heapBytesMax + ", a share of the heap");
         }
-        return (origin == null ? staged(proposal) : inOrder(origin, entries, bytes, proposal))
+        return (origin == null ? staged(proposal) : inOrder(origin, entries, bytes, waits, proposal))
                 .whenComplete((done, failure) -> locked(() -> addHeap(caller, -bytes)));
     }
 
@@ -144,9 +143,8 @@ final class LargeProposals {
 
     /** The place comes before the turn, so that a change takes no room in the log while it waits for an earlier one. */
     private <T> CompletionStage<T> inOrder(
-            Origin origin, List<ConfigKey> entries, int bytes, Supplier<CompletionStage<T>> proposal) {
+            Origin origin, List<ConfigKey> entries, int bytes, boolean waits, Supplier<CompletionStage<T>> proposal) {
         long sinceNanos = nanos.getAsLong();
-        boolean waits = awaitsEarlier(origin, entries);
         return locked(() -> order.take(origin.callerId(), entries)).propose(() -> {
             long waited = nanos.getAsLong() - sinceNanos;
             if (waited > WAIT_MAX.toNanos()) {
