@@ -42,6 +42,21 @@ public record Entry(JsonNode json) {
         return json.path(name).asLong(0);
     }
 
+    /** Returns whether this version has created its entry or gray release. */
+    public boolean isCreation() {
+        return operation().equals("I");
+    }
+
+    /** Returns whether this version has deleted its entry or ended its gray release. */
+    public boolean isDeletion() {
+        return operation().equals("D");
+    }
+
+    /** Returns I, U or D for a version. Nacos pads the letter. */
+    public String operation() {
+        return field("opType").strip();
+    }
+
     /** That of a gray release. */
     public GrayRule rule() {
         GrayRule.Kind kind = Stream.of(GrayRule.Kind.values())

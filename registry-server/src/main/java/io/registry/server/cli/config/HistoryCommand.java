@@ -93,7 +93,7 @@ public final class HistoryCommand extends ConfigCommand {
         }
         List<JsonNode> rows = new ArrayList<>();
         for (Entry version : found) {
-            String kind = version.field("opType").strip();
+            String kind = version.operation();
             ObjectNode row = version.json().asObject().deepCopy().retain(FIELDS).put("opType", kind);
             row.put("change", (version.field("grayName").isEmpty() ? CHANGES : GRAY_CHANGES).getOrDefault(kind, ""));
             if (differences && !Json.text(row, "change").equals("ended")) {

@@ -308,7 +308,7 @@ final class ListenerWatch {
         if (isChanged() && before.get(0).baseMd5().isEmpty()) {
             return List.of("config", "delete", entry, "--heal");
         }
-        return last.filter(version -> !version.field("opType").startsWith("I"))
+        return last.filter(version -> !version.isCreation())
                 .map(version -> List.of("config", "rollback", entry, Long.toString(version.id())))
                 .orElse(List.of());
     }

@@ -83,7 +83,7 @@ public final class RollbackCommand extends EntryCommand {
         if (TwoWrites.isMarked(latest.field("message"))) {
             throw new CommandFailure(name + ": the latest change is only a part of a rollback (expected: VERSION)");
         }
-        if (latest.field("opType").startsWith("I")) {
+        if (latest.isCreation()) {
             throw new CommandFailure(name + ": the latest change has created it (expected: "
                     + server.command(terminal, namespace, "config", "delete", name, "--heal") + ")");
         }

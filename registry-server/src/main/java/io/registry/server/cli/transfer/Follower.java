@@ -2,6 +2,7 @@ package io.registry.server.cli.transfer;
 
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.remote.ConfigClient.Listed;
+import io.registry.server.remote.Entry;
 import io.registry.server.remote.RemoteException;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -230,7 +231,7 @@ final class Follower {
                 && entries.source().versions(absent).stream()
                         .filter(version -> version.field("grayName").isEmpty())
                         .limit(1)
-                        .noneMatch(latest -> latest.field("opType").startsWith("D"));
+                        .noneMatch(Entry::isDeletion);
     }
 
     private static String outlines(Listed from, Listed to) {
