@@ -140,7 +140,11 @@ public abstract class GrayCommand extends EntryCommand {
         }
     }
 
-    /** Returns whether a listener outside all releases has a text of an absent entry; false if the server does not tell. */
+    /**
+     * Returns whether a listener outside all releases has a text of an absent entry; false if the server does not tell.
+     * The server does not refuse by itself: while it asked the members, a later stop could overtake the start. And an import
+     * must be able to bring a release without a base text to the clients that have it.
+     */
     private static boolean isHeld(EntryStore store, ConfigKey key) throws InterruptedException {
         try {
             ConfigClient optional = new ConfigClient(store.server().withoutPrompt());
