@@ -126,6 +126,9 @@ final class Wine implements AutoCloseable {
     private Child start(Path directory, List<String> network, List<String> command) {
         List<String> words = new ArrayList<>(network);
         words.addAll(List.of(
+                // Debian's Wine reserves no addresses, so a process cannot start if its random heap covers 0x7ffe0000.
+                "setarch",
+                "--addr-no-randomize",
                 "env",
                 "-i",
                 "PATH=/usr/bin:/usr/sbin:" + PROGRAMS,
