@@ -54,7 +54,7 @@ record History(ConfigClient source, ConfigClient target) {
 
     private static Map<String, Object> change(JsonNode version, EntryCopy present) throws RemoteException {
         return Map.of(
-                "opType", Json.text(version, "opType").strip(),
+                "opType", new Entry(version).operation(),
                 "entry", content(version, present),
                 "srcUser", Json.text(version, "srcUser"),
                 "srcIp", Json.text(version, "srcIp"),
