@@ -49,7 +49,7 @@
 
   <!-- Every version of the project stands here, and nowhere else. -->
   <properties>
-    <revision>2.0.0</revision>
+    <revision>2.1.0</revision>
 
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
