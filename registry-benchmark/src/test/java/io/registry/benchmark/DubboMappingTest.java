@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How Dubbo's processes write their mappings, and what the command says about a wrong one. */
+@Tag("delivery")
 @Tag("slow")
 class DubboMappingTest {
 

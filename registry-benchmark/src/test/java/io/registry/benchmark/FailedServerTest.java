@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The command goes on after a server has failed, and its table and exit code show the failure. */
+@Tag("delivery")
 class FailedServerTest {
 
     private static final String CALLS = "--only query --calls 20 --rounds 2 ";

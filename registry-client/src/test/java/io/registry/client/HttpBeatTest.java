@@ -38,6 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The client's side of heartbeats, and of persistent instances over HTTP, with a scripted server. */
+@Tag("sdk")
 class HttpBeatTest {
 
     /** A call as it came: method, path, decoded query, and decoded body. */

@@ -38,6 +38,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A server that grants nothing without a token, and what becomes of requests while there is none that it takes. */
+@Tag("sdk")
 class LoginTest {
 
     private static final Instance ONE = Instance.builder("10.0.0.1", 80)

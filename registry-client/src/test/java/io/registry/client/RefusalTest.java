@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A refusal is not final, and affects only the refused caller. */
+@Tag("sdk")
 class RefusalTest {
 
     private static final ServiceKey SERVICE = new ServiceKey("public", "DEFAULT_GROUP", "s");

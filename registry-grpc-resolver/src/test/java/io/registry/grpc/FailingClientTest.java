@@ -21,6 +21,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Channels whose client throws, waits for a server or is closed, or knows what cannot be called. */
+@Tag("sdk")
 class FailingClientTest {
 
     @RegisterExtension

@@ -19,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Instances that are registered by host name. The pom makes this JVM read names from a file, without a cache. */
+@Tag("sdk")
 class HostNamesTest {
 
     @RegisterExtension

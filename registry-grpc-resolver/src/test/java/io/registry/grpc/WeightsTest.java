@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** How calls spread over two servers. */
+@Tag("sdk")
 class WeightsTest {
 
     @RegisterExtension

@@ -34,6 +34,7 @@ import org.springframework.mock.http.server.reactive.MockServerHttpRequest;
 import reactor.core.publisher.Mono;
 
 /** Which instances Spring Cloud LoadBalancer chooses. The port of each is its place in the list, from 1. */
+@Tag("spring")
 class BalancingTest {
 
     @RegisterExtension

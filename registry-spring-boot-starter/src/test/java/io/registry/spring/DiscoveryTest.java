@@ -45,6 +45,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 /** The discovery clients on top of a client whose answers are scripted. */
 @Timeout(120)
 @SuppressWarnings("FutureReturnValueIgnored") // the stub hands futures to the starter
+@Tag("spring")
 class DiscoveryTest {
 
     private static final List<Instance> TWO = List.of(Instance.of("127.0.0.2", 1), Instance.of("127.0.0.2", 2));

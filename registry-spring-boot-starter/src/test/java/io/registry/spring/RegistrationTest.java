@@ -34,6 +34,7 @@ import org.springframework.core.annotation.Order;
 
 /** Applications with a client of their own, which fails in each way that there is. */
 @SuppressWarnings("FutureReturnValueIgnored") // the stub hands futures to the starter
+@Tag("spring")
 class RegistrationTest {
 
     @RegisterExtension

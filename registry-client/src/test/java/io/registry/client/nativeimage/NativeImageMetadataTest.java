@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Holds what the jar tells native images against what a run of the client looks up by name. That an image built with it
  * works is not shown here: that takes a GraalVM.
  */
+@Tag("sdk")
 @Tag("slow")
 class NativeImageMetadataTest {
 

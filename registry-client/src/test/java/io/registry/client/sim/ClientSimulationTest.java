@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
  * Whatever happens to the servers, no client loses a live instance, and soon afterwards everything is registered and
  * all consumers know it. No configuration listener goes back to an older text, or misses the last one. One seed gives one run; {@code -Dsim.first} and {@code -Dsim.count} select the seeds.
  */
+@Tag("simulation")
 @Tag("slow")
 class ClientSimulationTest {
 

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A server restarts without data and denies all requests until an operator restores the permissions. */
+@Tag("simulation")
 @Tag("slow")
 class RestartWithoutAccountsTest {
 

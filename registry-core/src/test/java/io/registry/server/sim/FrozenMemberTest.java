@@ -27,6 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** One of three members is frozen while heartbeats wait at it. The services are too small for mass-loss protection. */
+@Tag("simulation")
 @Tag("slow")
 class FrozenMemberTest {
 

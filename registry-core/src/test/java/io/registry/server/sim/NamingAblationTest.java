@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Disables one mechanism at a time and expects the matching check of the simulation to fail. */
+@Tag("simulation")
 @Tag("slow")
 class NamingAblationTest {
 

@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * What consumers receive from the core of real servers, whatever happens to these. One seed gives one run;
  * {@code -Dsim.first} and {@code -Dsim.count} select the seeds.
  */
+@Tag("simulation")
 @Tag("slow")
 class NamingSimulationTest {
 

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A seed that fails must fail again: the same seed gives the same run, also in another process. */
+@Tag("simulation")
 @Tag("slow")
 class DeterminismTest {
 

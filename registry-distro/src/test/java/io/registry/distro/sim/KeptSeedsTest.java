@@ -13,6 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Seeds that have found something are kept, with a sentence on what it was. */
+@Tag("simulation")
 @Tag("slow")
 class KeptSeedsTest {
 

@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * the members' clocks, the order of their starts, and how late their links come.
  */
 @NullMarked
+@Tag("simulation")
 @Tag("slow")
 class LateMemberTest {
 

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * only the {@code new} address, which is right, only the {@code old} one, {@code both} or {@code none}. Several words mean
  * that it depends on the member, or on when the snapshots were taken.
  */
+@Tag("simulation")
 @Tag("slow")
 class OutageOrdersTest {
 

@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Clients register faster than the members can take it from each other, and then go on changing at an ordinary rate. The
  * members stay slow to the end. {@code -Dsim.first} and {@code -Dsim.count} choose the seeds.
  */
+@Tag("simulation")
 @Tag("slow")
 class OverloadTest {
 

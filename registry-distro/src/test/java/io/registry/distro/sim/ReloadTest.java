@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A member that has paused gets what has changed, and serves nothing before it has that. */
+@Tag("simulation")
 @Tag("slow")
 class ReloadTest {
 

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
  * nothing goes back in time and nothing that is gone returns. One seed gives one run; {@code -Dsim.first} and
  * {@code -Dsim.count} say which.
  */
+@Tag("simulation")
 @Tag("slow")
 class SimulationTest {
 

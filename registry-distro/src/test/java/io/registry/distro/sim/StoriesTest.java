@@ -10,6 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What happens in the failures that have a name. */
+@Tag("simulation")
 class StoriesTest {
 
     @Test

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Checks every mapping and request type that the server declares against a table of required permissions, for every
  * kind of caller and every scope of services. Anything without a row in the table fails.
  */
+@Tag("access")
 @Tag("slow")
 class AccessMatrixTest {
 

@@ -41,6 +41,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** The reference, the dashboard and the alert rules agree with the metrics, labels and label values that a server reports. */
 @ExtendWith(SharedServer.class)
+@Tag("delivery")
 @Tag("slow")
 class MonitoringFilesTest {
 

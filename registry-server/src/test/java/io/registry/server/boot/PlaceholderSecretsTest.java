@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A start without the variable that a secret refers to. */
+@Tag("access")
 @Tag("slow")
 class PlaceholderSecretsTest {
 

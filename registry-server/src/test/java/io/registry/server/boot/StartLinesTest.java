@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What the operator reads at a start, and at one that fails. */
 @ExtendWith(SharedServer.class)
+@Tag("delivery")
 @Tag("slow")
 class StartLinesTest {
 

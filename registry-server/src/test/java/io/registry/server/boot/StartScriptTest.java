@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What {@code bin/registry} decides, with a stand-in for the JVM. {@link ReleaseArchiveIT} runs the real one. */
+@Tag("delivery")
 @Tag("slow")
 class StartScriptTest {
 

@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Validation of certificates and keys before a port uses them. */
+@Tag("access")
 @Tag("slow")
 class TlsFilesTest {
 

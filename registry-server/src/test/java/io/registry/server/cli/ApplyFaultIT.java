@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs of {@code config apply} on three members: the history holds exactly the changes that they report. */
-@Tag("faults")
+@Tag("configuration")
 @Tag("long")
 class ApplyFaultIT {
 

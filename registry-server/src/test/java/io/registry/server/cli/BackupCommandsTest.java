@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What {@code backup} and {@code restore} ask and tell the operator. */
+@Tag("storage")
 @Tag("slow")
 class BackupCommandsTest {
 

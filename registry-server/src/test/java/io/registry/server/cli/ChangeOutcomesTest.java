@@ -46,7 +46,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** What {@code --wait} says about listeners, and in how many writes the commands go back. */
 @Tag("slow")
-@Tag("protocols")
+@Tag("configuration")
 class ChangeOutcomesTest {
 
     private static final Duration SOON = Duration.ofSeconds(30);

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code drain --wait} calls one member, and vouches for the subscribers of all. */
+@Tag("routing")
 @Tag("slow")
 class ClusterDrainTest {
 

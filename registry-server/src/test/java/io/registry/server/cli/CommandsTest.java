@@ -44,6 +44,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 
 /** The arguments that the commands of the jar take, and what they print when they fail. */
 @ExtendWith(SharedServer.class)
+@Tag("delivery")
 @Tag("slow")
 class CommandsTest {
 

@@ -46,6 +46,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** The {@code config} and {@code token} commands, against a server that requires a login and encrypts. */
+@Tag("configuration")
 @Tag("slow")
 class ConfigCommandsTest {
 

@@ -20,6 +20,7 @@ import org.springframework.security.crypto.bcrypt.BCrypt;
 import tools.jackson.databind.JsonNode;
 
 /** The command {@code import} with a dump as its source. */
+@Tag("migration")
 @Tag("slow")
 class DumpImportTest {
 

@@ -13,6 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Standalone servers on the data directories of releases. 1.0.0 has stored no level. */
+@Tag("restarts")
 @Tag("slow")
 class FinalizeCommandTest {
 

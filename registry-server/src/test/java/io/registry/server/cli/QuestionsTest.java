@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The commands that say where a text is mentioned, what differs between namespaces, and who uses what. */
 @Tag("node")
-@Tag("protocols")
+@Tag("configuration")
 @ExtendWith(SharedServer.class)
 class QuestionsTest {
 

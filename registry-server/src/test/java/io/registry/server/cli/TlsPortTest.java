@@ -22,6 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What crosses the network when a plain address names a port that requires TLS. */
+@Tag("access")
 @Tag("slow")
 @SuppressWarnings("NullAway.Init")
 class TlsPortTest {

@@ -42,7 +42,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Spring Cloud Alibaba gets bad and good texts from three members: three versions by imports, and two by a bootstrap file.
  * Each good change takes 20 s, and {@code -Dtests.changes} sets their number.
  */
-@Tag("clients")
+@Tag("configuration")
 @Tag("long")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The released configuration clients, each in a process of its own. */
-@Tag("clients")
+@Tag("configuration")
 @Tag("long")
 class ConfigClientsIT {
     private static final Duration SOON = Duration.ofSeconds(40);

@@ -32,7 +32,7 @@ import tools.jackson.databind.json.JsonMapper;
 /** Entries named {@code cipher-aes-…} on a server that encrypts them. The shared server does not. */
 @ExtendWith(SharedServer.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("access")
+@Tag("configuration")
 @Tag("slow")
 class EncryptedEntriesTest {
 

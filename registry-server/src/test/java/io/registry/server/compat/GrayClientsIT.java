@@ -26,7 +26,7 @@ import tools.jackson.databind.json.JsonMapper;
  * Released clients and a Spring Cloud Alibaba application go through release, widening, stop and promotion on three
  * members. After each step, each of them has had exactly the callbacks that were due to it.
  */
-@Tag("clients")
+@Tag("configuration")
 @Tag("long")
 class GrayClientsIT {
 

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The application of the shop has the starter, that of the stock has Spring Cloud Alibaba, and Dubbo runs beside them.
  * All are called steadily. Each step builds on those before it.
  */
-@Tag("spring")
+@Tag("configuration")
 @Tag("long")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)

@@ -8,6 +8,7 @@ import io.registry.server.testkit.TestServer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("console")
 @Tag("slow")
 class ChangeStreamsTest {
 

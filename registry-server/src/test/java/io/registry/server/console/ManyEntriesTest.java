@@ -24,6 +24,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** The calls behind the screens about many entries and about namespaces, on a server that requires logins. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("configuration")
 @Tag("slow")
 class ManyEntriesTest {
     private static final String CONFIG = "admin/cs/config";

@@ -24,6 +24,7 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
 /** DNS in a whole server. The package {@code dns} tests its rules. */
+@Tag("routing")
 @Tag("node")
 class DnsWireTest {
 

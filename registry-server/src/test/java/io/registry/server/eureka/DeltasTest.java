@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 /** Clients that apply deltas arrive at the right list, whichever member they ask. */
+@Tag("clients")
 class DeltasTest {
 
     private static final Duration POLL = Duration.ofSeconds(30);

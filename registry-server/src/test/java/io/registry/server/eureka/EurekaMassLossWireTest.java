@@ -17,6 +17,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** What Eureka's consumers see when all leases of an application expire together. */
 @ExtendWith(SharedServer.class)
+@Tag("clients")
 @Tag("slow")
 class EurekaMassLossWireTest {
 

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("replication")
 class CatchUpWaitTest {
 
     private final GrpcFixture node = new GrpcFixture(GrpcConfig.Limits.DEFAULTS);

@@ -20,6 +20,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("protocols")
 class NamingCallsTest {
 
     private final GrpcFixture node = new GrpcFixture(GrpcConfig.Limits.DEFAULTS);

@@ -39,6 +39,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A client asks for a long list again and again, and reads no answer. */
+@Tag("limits")
 @Tag("slow")
 class UnreadAnswersTest {
 

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("limits")
 class PermitsTest {
 
     private static final Origin POLLER = Origin.of(Origin.Protocol.HTTP, "127.0.0.7");

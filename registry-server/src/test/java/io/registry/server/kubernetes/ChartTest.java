@@ -27,6 +27,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Renders the Helm chart. {@code DeploymentTest} holds the plain manifest against the server. */
+@Tag("delivery")
 @Tag("slow")
 class ChartTest {
 

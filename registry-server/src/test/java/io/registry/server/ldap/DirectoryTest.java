@@ -55,6 +55,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The LDAP client against UnboundID's directory and against OpenLDAP. */
+@Tag("access")
 @Tag("slow")
 class DirectoryTest {
 

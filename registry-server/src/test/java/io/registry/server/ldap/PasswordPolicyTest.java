@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three members and Debian's OpenLDAP, which locks an account after three failures and hides that from them. */
+@Tag("access")
 @Tag("slow")
 class PasswordPolicyTest {
 

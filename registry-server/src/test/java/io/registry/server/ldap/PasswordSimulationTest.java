@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * and second passwords, expiries, outages and restarts. The model knows only the binds that the directory has seen.
  * {@code -Dsim.first} and {@code -Dsim.count} choose the seeds.
  */
+@Tag("access")
 @Tag("slow")
 class PasswordSimulationTest {
 

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One server with a target of each format, most of whose receivers misbehave at first. */
+@Tag("protocols")
 @Tag("slow")
 class ReceiversTest {
 

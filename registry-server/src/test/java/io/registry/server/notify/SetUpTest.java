@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One server with a label, links and patterns, as its webhook and its operator see it. */
+@Tag("protocols")
 @Tag("slow")
 class SetUpTest {
 

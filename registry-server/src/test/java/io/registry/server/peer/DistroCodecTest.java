@@ -43,6 +43,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Replication messages, as bytes and back. */
+@Tag("replication")
 class DistroCodecTest {
 
     private static final NodeId SENDER = new NodeId("node-1");

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The guarantees that replication relies on, for every transport. */
+@Tag("replication")
 abstract class DistroTransportContract {
 
     static final Duration PATIENCE = Duration.ofSeconds(30);

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Which callers the cluster port accepts, and what unauthenticated connections cost it. */
+@Tag("replication")
 @Tag("slow")
 class GrpcChannelTest extends PeerChannelContract {
 

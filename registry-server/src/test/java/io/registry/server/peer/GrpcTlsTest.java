@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.boot.ssl.SslManagerBundle;
 
 /** Members that show each other certificates, made for the test. */
+@Tag("replication")
 @Tag("slow")
 class GrpcTlsTest {
 

@@ -33,6 +33,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * On ports 80 and 443, each address of a name serves the Java client, the commands and the mirror as the first does. The
  * scenario runs in a JVM with a hosts file and a network namespace of its own, where these ports are free.
  */
+@Tag("sdk")
 @Tag("slow")
 class DefaultPortsTest {
 

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Graceful departure: no consumer calls a provider that has left. */
 @ExtendWith(SharedServer.class)
+@Tag("sdk")
 @Tag("node")
 class SdkDepartureTest {
 

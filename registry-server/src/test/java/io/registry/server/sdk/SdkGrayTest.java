@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The SDK's labels, and its configuration service under gray releases. */
 @ExtendWith(SharedServer.class)
+@Tag("configuration")
 @Tag("node")
 @SuppressWarnings("NullAway.Init")
 class SdkGrayTest {

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * gzip, and these lists would fit if their compressed size counted.
  */
 @ExtendWith(SharedServer.class)
+@Tag("sdk")
 @Tag("slow")
 class SdkLargeListTest {
 

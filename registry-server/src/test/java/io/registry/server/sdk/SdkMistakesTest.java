@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Each mistake in the login or in TLS gives an exception that names it, and no other. */
+@Tag("sdk")
 @Tag("slow")
 class SdkMistakesTest {
 

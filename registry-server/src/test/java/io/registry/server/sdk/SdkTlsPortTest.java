@@ -27,6 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the Java client and the mirror send when a plain address names a server that requires TLS. */
+@Tag("sdk")
 @Tag("slow")
 @SuppressWarnings("NullAway.Init")
 class SdkTlsPortTest {

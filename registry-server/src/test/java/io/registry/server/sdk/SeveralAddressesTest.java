@@ -33,6 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The Java client and the commands reach a server at the second address of its name. Only a new JVM takes a hosts file. */
+@Tag("sdk")
 @Tag("slow")
 class SeveralAddressesTest {
 

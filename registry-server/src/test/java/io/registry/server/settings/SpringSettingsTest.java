@@ -26,6 +26,7 @@ import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 /** Spring's properties that come along from a deployment of Nacos. */
+@Tag("migration")
 @Tag("slow")
 class SpringSettingsTest {
 

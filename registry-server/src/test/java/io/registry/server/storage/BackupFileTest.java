@@ -59,6 +59,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The file of a backup, and what comes of it in a store. */
+@Tag("storage")
 class BackupFileTest {
 
     private static final String IN_USE =

@@ -15,6 +15,7 @@ import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("configuration")
 @Tag("slow")
 class WellFormedTextsTest {
     private static final String REFUSAL = "content: line 1, column 2: ";

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @SuppressWarnings("FutureReturnValueIgnored") // every stage is complete when the call returns, or is not of interest
+@Tag("storage")
 class BoundedLogTest {
 
     private static final long BYTES_MAX = 100_000;

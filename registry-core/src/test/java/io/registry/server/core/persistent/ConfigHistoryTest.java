@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-@Tag("storage")
+@Tag("configuration")
 class ConfigHistoryTest {
 
     private static final long PLENTY = 1 << 30;

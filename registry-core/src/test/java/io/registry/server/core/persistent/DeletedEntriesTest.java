@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  *
  * <p>{@code -Dtests.history.seeds} sets the number of random mixes.
  */
-@Tag("storage")
+@Tag("configuration")
 class DeletedEntriesTest {
 
     private static final long MEMORY = 600_000;

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  *
  * <p>{@code -Dtests.history.seeds} sets the number of random mixes.
  */
-@Tag("storage")
+@Tag("configuration")
 class HistoryKindsTest {
 
     private static final long BOUND = 500_000;

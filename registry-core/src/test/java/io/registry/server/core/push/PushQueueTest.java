@@ -48,6 +48,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The push budget of a member, on virtual time. All subscribers share a transport that writes ten pushes per millisecond. */
 @SuppressWarnings("FutureReturnValueIgnored") // on manual time every stage is complete when the call returns
+@Tag("protocols")
 class PushQueueTest {
 
     private static final int PUSHES_PER_MILLI = 10;

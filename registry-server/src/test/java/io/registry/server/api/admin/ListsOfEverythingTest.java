@@ -59,6 +59,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Lists that grow with all that is registered, and have no pages. */
+@Tag("limits")
 @Tag("slow")
 class ListsOfEverythingTest {
 

@@ -31,6 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a script means, and which ones are refused. {@code DatabaseDumpIT} compares with a real MariaDB. */
+@Tag("migration")
 class DumpTest {
 
     private static final String INSERT = "INSERT INTO config_info (id, data_id, content) VALUES ";

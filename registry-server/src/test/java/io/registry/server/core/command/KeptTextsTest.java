@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Every member stores operators' texts permanently, so their length and number are limited. */
+@Tag("limits")
 class KeptTextsTest {
 
     private final CoreFixture core = new CoreFixture();

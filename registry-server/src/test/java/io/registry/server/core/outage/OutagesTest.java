@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Test;
 
 /** The provider is on member 1 and the subscriber on member 2. Each member of a {@link Trio} has a log of its own. */
 @SuppressWarnings("FutureReturnValueIgnored") // on manual time every stage is complete when the call returns
+@Tag("restarts")
 class OutagesTest {
 
     private static final ServiceKey ORDERS = service("orders");

@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Subscribers that receive only the changes, through the bytes that would travel. */
 @SuppressWarnings("FutureReturnValueIgnored") // on manual time every stage is complete when the call returns
+@Tag("protocols")
 class ChangePushTest {
 
     private static final int ENOUGH = 40;

@@ -22,6 +22,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Every way of being denied is counted, and reported or audited, whichever protocol or route it takes. */
+@Tag("access")
 @Tag("slow")
 class AccessDecisionsTest {
     private static final Duration SOON = Duration.ofSeconds(20);

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Clients in the west call through a trusted TCP proxy in the east. */
+@Tag("access")
 @Tag("node")
 class CallerAddressTest {
 

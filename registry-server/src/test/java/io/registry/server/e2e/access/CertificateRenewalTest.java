@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /** A certificate that members or clients would refuse leaves the working one in use, and raises a problem with the cause. */
+@Tag("access")
 @Tag("slow")
 class CertificateRenewalTest {
 

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /** Tries the sentences of {@code docs/reference/access.md} about client calls and caches on every published route. */
+@Tag("access")
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ClientCallsTest {

@@ -42,6 +42,7 @@ import org.junit.jupiter.api.TestInstance;
 import tools.jackson.databind.JsonNode;
 
 /** LDAP and OIDC beside local users, in a cluster of two. Every password and secret begins with {@code hush}. */
+@Tag("access")
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class CompanyLoginTest {

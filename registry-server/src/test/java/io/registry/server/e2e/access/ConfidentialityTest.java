@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /** Stores recognizable names and secrets, and looks for them in every read call, in the logs and on the disk. */
+@Tag("access")
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ConfidentialityTest {

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Directory and provider accept connections and never answer. */
+@Tag("access")
 @Tag("slow")
 class HangingLoginSourcesTest {
 

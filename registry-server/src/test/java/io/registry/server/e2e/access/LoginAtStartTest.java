@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A starting node may not have loaded its users yet. Callers give up on a 403, so it must answer 503. */
+@Tag("access")
 @Tag("slow")
 class LoginAtStartTest {
 

@@ -31,6 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Known attacks on servers of this protocol. */
+@Tag("access")
 @Tag("node")
 class SecurityTest {
 

@@ -38,6 +38,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Ports that speak TLS, with certificates that are made for the test. */
+@Tag("access")
 @Tag("slow")
 class TlsTest {
 

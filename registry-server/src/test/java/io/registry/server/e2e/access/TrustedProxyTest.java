@@ -15,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which address the server takes for a caller's behind proxies that are listed without a mask. */
+@Tag("access")
 @Tag("slow")
 class TrustedProxyTest {
 

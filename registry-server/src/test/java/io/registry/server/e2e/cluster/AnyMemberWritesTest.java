@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What one member has just acknowledged reaches the callers of another. Each round changes the member. */
+@Tag("replication")
 @Tag("slow")
 class AnyMemberWritesTest {
 

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /** Change sets on three members. */
-@Tag("storage")
+@Tag("configuration")
 @Tag("long")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ChangeSetClusterIT {

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The configuration, as clients on connections and over HTTP meet it, on a cluster of three. */
-@Tag("replication")
+@Tag("configuration")
 class ConfigClusterIT {
 
     private static final Duration SOON = Duration.ofSeconds(15);

@@ -24,6 +24,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** The configuration calls as scripts, consoles and typed clients make them, in each version of the API. */
 @ExtendWith(SharedServer.class)
+@Tag("configuration")
 @Tag("node")
 class ConfigHttpApiTest {
     private static final String V1 = "/v1/cs/configs";

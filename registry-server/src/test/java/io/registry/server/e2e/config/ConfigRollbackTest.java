@@ -22,6 +22,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Taking changes of configuration entries back over HTTP. Each test has a namespace of its own. */
 @ExtendWith(SharedServer.class)
+@Tag("configuration")
 @Tag("node")
 class ConfigRollbackTest {
 

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** A client has the text of an entry that the server lacks. It is told of a deletion only if the server has seen one. */
 @ExtendWith(SharedServer.class)
+@Tag("configuration")
 @Tag("node")
 class LostEntriesTest {
 

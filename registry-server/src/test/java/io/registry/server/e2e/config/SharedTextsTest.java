@@ -16,6 +16,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Texts that are long enough for their responses to be shared and compressed. */
 @ExtendWith(SharedServer.class)
+@Tag("configuration")
 @Tag("slow")
 class SharedTextsTest {
 

@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The gRPC transport, and the setup and end of a connection. */
 @ExtendWith(SharedServer.class)
+@Tag("protocols")
 @Tag("node")
 class ConnectionSetupTest {
 

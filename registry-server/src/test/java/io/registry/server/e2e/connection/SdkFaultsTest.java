@@ -28,6 +28,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** What the server sends to Nacos's SDKs in other languages, so that they do not run into faults of their own. */
 @ExtendWith(SharedServer.class)
+@Tag("protocols")
 @Tag("slow")
 class SdkFaultsTest {
 

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The server sends no message that exceeds the limit of its client. */
 @ExtendWith(SharedServer.class)
+@Tag("limits")
 @Tag("slow")
 class ClientMessageLimitTest {
 

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A server that takes only three configuration entries. */
+@Tag("limits")
 @Tag("slow")
 class ConfigLimitsTest {
 

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.TestMethodOrder;
  * identified themselves. What the check can know it refuses with 300, so that a client tries its next server at once;
  * what only the setup reveals ends the stream, with the reason as its status, and the transport.
  */
+@Tag("limits")
 @Tag("slow")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ConnectionLimitsTest {

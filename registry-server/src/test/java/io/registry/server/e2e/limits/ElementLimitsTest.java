@@ -22,6 +22,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** A value with too many elements or characters is refused with its limit, and the largest real ones are accepted. */
 @NullMarked
 @ExtendWith(SharedServer.class)
+@Tag("limits")
 @Tag("slow")
 class ElementLimitsTest {
 

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node that is given more commands than may wait refuses the rest, in the answer's own type, and keeps what it took. */
+@Tag("limits")
 @Tag("slow")
 class OverloadTest {
 

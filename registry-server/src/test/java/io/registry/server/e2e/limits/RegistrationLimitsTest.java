@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a node takes at most, where the limits are set low: each refusal names the actual and the expected value. */
+@Tag("limits")
 @Tag("slow")
 class RegistrationLimitsTest {
 

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The limits that the transports keep, before a request is one: calls of a connection, headers, bodies. */
+@Tag("limits")
 @Tag("slow")
 class TransportLimitsTest {
 

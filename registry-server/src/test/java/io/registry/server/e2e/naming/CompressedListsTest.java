@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Who gets compressed lists, and that they have the same content. */
 @ExtendWith(SharedServer.class)
+@Tag("protocols")
 @Tag("node")
 class CompressedListsTest {
 

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The size of pushes of a large service, with and without deltas. */
 @ExtendWith(SharedServer.class)
+@Tag("protocols")
 @Tag("slow")
 class DeltaPushSizeTest {
 

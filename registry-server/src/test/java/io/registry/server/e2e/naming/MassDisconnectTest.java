@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Connections from many addresses that break at once: what consumers are shown of them, and what operators see. */
+@Tag("protocols")
 @Tag("slow")
 class MassDisconnectTest {
 

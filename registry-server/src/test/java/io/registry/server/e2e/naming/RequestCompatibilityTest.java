@@ -26,6 +26,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Requests without a login, as people, scripts and third-party tools send them. */
 @ExtendWith(SharedServer.class)
+@Tag("protocols")
 @Tag("slow")
 class RequestCompatibilityTest {
 

@@ -50,6 +50,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * <p>1.7.0, which has no new kind of record, opened that directory. It stored an entry and an instance before and after
  * a snapshot of its own.
  */
+@Tag("restarts")
 @Tag("slow")
 class UpgradeTest {
     private static final String RELEASED_LOGIN = Http.basic("nacos", "password of the release");

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * After a write has reported a success, a read shows its change, also if the target was absent or only implied. Each write
  * route of {@code access/mappings.txt} needs such a case, or else a reason in this class.
  */
+@Tag("protocols")
 @Tag("slow")
 class WriteRoutesTest {
 

@@ -32,6 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** One namespace between two sides whose answers the test gives by hand, in any order. */
+@Tag("migration")
 class NamespaceMirrorTest {
 
     private static final ServiceKey ORDERS = new ServiceKey("public", "G", "orders");

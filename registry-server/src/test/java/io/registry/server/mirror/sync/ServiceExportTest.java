@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.json.JsonMapper;
 
 /** What is sent to a side that replaces and rejects batches as a whole. */
+@Tag("migration")
 class ServiceExportTest {
 
     private static final ServiceKey ORDERS = new ServiceKey("public", "G", "orders");

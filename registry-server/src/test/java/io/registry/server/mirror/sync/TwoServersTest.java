@@ -33,6 +33,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** A server that mirrors another server of this project, which requires a login and knows nothing of the mirror. */
 @SuppressWarnings("NullAway.Init")
+@Tag("migration")
 @Tag("slow")
 class TwoServersTest {
 
