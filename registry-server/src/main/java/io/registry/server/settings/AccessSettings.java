@@ -59,12 +59,8 @@ public record AccessSettings(
                 throw settings.refusal(ADMIN_PASSWORD, "***", rule);
             });
         }
-        // The advice on 1.7.0 goes in 2.1.0.
         settings.refuseKnown(
-                KEYS,
-                "Replacing the key ends the logins that it has signed, so restart the applications then. To avoid that,"
-                        + " change it by rolling restarts of 1.7.0 before you upgrade:"
-                        + " docs/changing-secrets.md#keys-that-you-have-set");
+                KEYS, "Replacing the key ends the logins that it has signed, so restart the applications then.");
         boolean reset = settings.bool("registry.access.reset-admin", false);
         List<SigningKey> keys = new ArrayList<>();
         for (String text : settings.list(KEYS, List.of())) {

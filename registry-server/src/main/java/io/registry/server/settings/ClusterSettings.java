@@ -51,22 +51,20 @@ public record ClusterSettings(
     private static final String SECOND_SECRET = "registry.cluster.second-secret";
     private static final String STATEFUL_SET = "registry.cluster.stateful-set";
 
-    /** This version cannot take part in the change, since it accepts the old secret in neither setting. The advice on 1.7.0 goes in 2.1.0. */
+    /** Rolling restarts cannot change it, since neither setting accepts the old secret. */
     static final String CHANGE_SECRET =
-            "If a cluster runs with it, stop all members, and start them with the new secret."
-                    + " To avoid that pause, change it by rolling restarts of 1.7.0 before you upgrade:"
-                    + " docs/changing-secrets.md#the-cluster-secret";
+            "If a cluster runs with it, stop all members, and start them with the new secret.";
 
     static ClusterSettings read(Settings settings, InetAddress address, int port, Path dataDir) {
-        String name = settings.shared("registry.cluster.name", "registry");
+        String name = settings.literal("registry.cluster.name", "registry");
         String members = TypedText.plain(settings.text(MEMBERS, ""));
         String file = Objects.toString(settings.optionalPath(FILE, "a file"), "");
         String dns = TypedText.plain(settings.text(DNS, ""));
         int expect = settings.integer(EXPECT, 0, 0, MEMBERS_MAX);
         boolean statefulSet = settings.bool(STATEFUL_SET, false);
         String advertise = TypedText.plain(settings.text(ADVERTISE, ""));
-        String secret = settings.shared(SECRET, "");
-        String secondSecret = settings.shared(SECOND_SECRET, "");
+        String secret = settings.literal(SECRET, "");
+        String secondSecret = settings.literal(SECOND_SECRET, "");
         settings.refuseKnown(SECRET, CHANGE_SECRET);
         settings.refuseKnown(SECOND_SECRET, "Remove it, once every member runs with the new " + SECRET + ".");
         if (name.isBlank()) {

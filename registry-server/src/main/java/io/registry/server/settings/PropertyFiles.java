@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -59,27 +60,24 @@ final class PropertyFiles extends PropertiesPropertySourceLoader {
                     name + ": line " + (index + 1)
                             + ": a backslash and a u without four hexadecimal digits (expected: two backslashes, or / in a path)");
         }
-        boolean unchanged = marked || text.chars().allMatch(c -> c < 0x80);
-        List<PropertySource<?>> earlier = unchanged ? documents : super.load(name, resource, encoding);
-        return Settings.refuseSecretsForSpring(IntStream.range(0, documents.size())
-                .<PropertySource<?>>mapToObj(
-                        i -> checked((MapPropertySource) documents.get(i), earlier.get(i), text.contains("\ufffd")))
-                .toList());
-    }
-
-    /** A file that is {@code malformed}, such as one in GBK, may go beyond ASCII only in its comments. */
-    private static PropertySource<?> checked(MapPropertySource document, PropertySource<?> earlier, boolean malformed) {
-        for (String name : document.getPropertyNames()) {
-            String before = Objects.toString(earlier.getProperty(name), null);
-            if (malformed
-                    && before != null
-                    && (before.contains("\ufffd") || !before.equals(document.getProperty(name)))) {
-                throw new StartupException(origin(document, name) + ": neither UTF-8 nor UTF-16 (expected: "
-                        + EarlierReading.advice(name, before) + "; for a new value, a file in UTF-8)");
+        if (text.contains("\ufffd")) {
+            List<PropertySource<?>> bytewise = marked ? documents : super.load(name, resource, encoding);
+            for (int i = 0; i < documents.size(); i++) {
+                checkMalformed((MapPropertySource) documents.get(i), bytewise.get(i));
             }
         }
-        return new OriginTrackedMapPropertySource(
-                document.getName(), new EarlierReading.Values(document.getSource(), earlier), true);
+        return Settings.refuseSecretsForSpring(documents);
+    }
+
+    /** A malformed file, such as one in GBK, may go beyond ASCII only in its comments. Some letters of GBK pass for UTF-8. */
+    private static void checkMalformed(MapPropertySource document, PropertySource<?> bytewise) {
+        for (String name : document.getPropertyNames()) {
+            String bytes = Objects.toString(bytewise.getProperty(name), null);
+            if (bytes != null && (bytes.contains("\ufffd") || !bytes.equals(document.getProperty(name)))) {
+                throw new StartupException(
+                        origin(document, name) + ": neither UTF-8 nor UTF-16 (expected: a file in UTF-8)");
+            }
+        }
     }
 
     /** Returns the name of a source, with the line of a property if it is a file. */
@@ -98,7 +96,7 @@ final class PropertyFiles extends PropertiesPropertySourceLoader {
     static void decodeTrees(ConfigurableEnvironment environment) {
         for (PropertySource<?> source : environment.getPropertySources()) {
             if (source instanceof ConfigTreePropertySource tree) {
-                Map<String, Object> decoded = new EarlierReading.Values(Map.of(), tree);
+                Map<String, Object> decoded = new LinkedHashMap<>();
                 for (String name : tree.getPropertyNames()) {
                     decoded.put(name, read(Objects.requireNonNull(tree.getProperty(name)), name));
                 }
@@ -112,9 +110,7 @@ final class PropertyFiles extends PropertiesPropertySourceLoader {
     /** Drops the end of the last line, as Spring does. */
     private static String read(ConfigTreePropertySource.Value file, String name) {
         try (InputStream in = file.getInputStream()) {
-            byte[] content = in.readAllBytes();
-            EarlierReading.checkFileOfTree(name, content);
-            return SavedText.of(content).replaceFirst("\r?\n\\z", "");
+            return SavedText.of(in.readAllBytes()).replaceFirst("\r?\n\\z", "");
         } catch (IOException e) {
             throw new StartupException(name + ": " + e + " (expected: a file that can be read)");
         }

@@ -98,12 +98,11 @@ public final class Settings {
      * One value.
      *
      * @param undecoded whether it stands for bytes that could not be decoded
-     * @param earlier see {@link EarlierReading}
      */
-    private record Given(String name, String value, String origin, boolean undecoded, Supplier<String> earlier) {
+    private record Given(String name, String value, String origin, boolean undecoded) {
 
         Given(String name, String value, String origin) {
-            this(name, value, origin, false, () -> value);
+            this(name, value, origin, false);
         }
 
         String stripped() {
@@ -164,10 +163,9 @@ public final class Settings {
         }
         PLACEHOLDER.matcher(raw).results().forEach(found -> inPlaceholders.add(dots(found.group(1))));
         String value = SavedText.stripBom(resolve(environment, raw, name, origin));
-        Supplier<String> earlier = () -> SavedText.stripBom(EarlierReading.of(environment, source, name));
         // In a file, these characters were written as escapes.
         boolean undecoded = isUndecoded(value) && !(file && isUndecoded(raw));
-        add(new Given(name, value, origin, undecoded, earlier), source.getName(), variable);
+        add(new Given(name, value, origin, undecoded), source.getName(), variable);
     }
 
     /** A setting with such a name would be ignored in silence. */
@@ -188,7 +186,7 @@ public final class Settings {
         return name.toLowerCase(Locale.ROOT).matches(".*(secret|password|token|notif).*");
     }
 
-    static String resolve(PropertyResolver resolver, String value, String name, String origin) {
+    private static String resolve(PropertyResolver resolver, String value, String name, String origin) {
         if (mayBeSecret(name)
                 && OF_A_SHELL.matcher(value).results().anyMatch(found -> !resolver.containsProperty(found.group(1)))) {
             return value;
@@ -438,20 +436,8 @@ public final class Settings {
         return literal(name, "");
     }
 
-    /** Returns a text that must be equal on all members, and so also on those of 1.7.0. That check goes in 2.1.0. */
-    String shared(String name, String fallback) {
-        String value = literal(name, fallback);
-        Given given = find(name);
-        String earlier =
-                given == null ? value : NewPasswords.trimmed(given.earlier().get());
-        if (!earlier.equals(value)) {
-            String rule = EarlierReading.advice(name, earlier) + "; in a new cluster, ASCII without a byte-order mark";
-            throw new StartupException(describe(name, "1.7.0 read it in another encoding", rule));
-        }
-        return value;
-    }
-
-    private String literal(String name, String fallback) {
+    /** Returns a text of which other white space than that of ASCII is a part. */
+    String literal(String name, String fallback) {
         Given given = take(name, fallback);
         String value = given == null ? fallback : NewPasswords.trimmed(given.value());
         if (NewPasswords.hasInvisibleEnd(value)) {
@@ -498,17 +484,6 @@ public final class Settings {
     /** File, unlike Path, takes a name that the locale cannot encode. */
     private Path path(String name, String fallback, String rule) {
         String text = text(name, fallback);
-        Given given = find(name);
-        String earlier = given == null ? text : given.earlier().get();
-        // 1.7.0 preferred these names, if they exist. Windows drops a final space itself. This goes in 2.1.0.
-        for (String used : List.of(File.separatorChar == '/' ? earlier : earlier.trim(), earlier.trim())) {
-            if (!used.equals(text) && new File(used).exists()) {
-                // The slash keeps white space at the end.
-                String whole = new File(used).getAbsolutePath().replace(File.separatorChar, '/') + "/";
-                String remedy = EarlierReading.advice(name, whole) + "; or that path renamed to " + shown(text);
-                throw new StartupException(describe(name, "1.7.0 used another spelling, which exists", remedy));
-            }
-        }
         if (NewPasswords.hasQuotes(text) && !new File(text).exists()) {
             String meant = shown(TypedText.unquoted(text).replace(File.separatorChar, '/'));
             String remedy = (meant.isEmpty() ? rule : meant) + "; a path that really has them must exist";
@@ -651,8 +626,7 @@ public final class Settings {
                     given);
         }
         if (given.undecoded()) {
-            String rule = EarlierReading.advice(name, given.earlier().get())
-                    + "; for a new value, a file in UTF-8, or a variable in a UTF-8 locale";
+            String rule = "a file in UTF-8, or a variable in a UTF-8 locale";
             throw new StartupException(describe(name, "has bytes that could not be decoded", rule));
         }
         return given;

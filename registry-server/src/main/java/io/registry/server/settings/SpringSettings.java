@@ -154,7 +154,7 @@ public final class SpringSettings {
     }
 
     private static PropertySource<?> without(EnumerablePropertySource<?> source, Set<String> names) {
-        Map<String, Object> kept = new EarlierReading.Values(Map.of(), EarlierReading.earlier(source));
+        Map<String, Object> kept = new LinkedHashMap<>();
         Stream.of(source.getPropertyNames())
                 .filter(name -> !names.contains(name))
                 .forEach(name -> kept.put(name, source.getProperty(name)));

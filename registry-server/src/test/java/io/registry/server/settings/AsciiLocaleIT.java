@@ -3,7 +3,6 @@ package io.registry.server.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.testkit.Http;
-import io.registry.server.testkit.Ports;
 import io.registry.server.testkit.TestServer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,22 +30,6 @@ class AsciiLocaleIT {
             assertThat(anonymous.get("/v1/ns/instance/list?serviceName=orders").statusCode())
                     .isEqualTo(403);
             assertThat(server.log()).doesNotContain("registry.access.hosts");
-        }
-    }
-
-    /** In GBK, these bytes are other letters, and 1.7.0 took those for the password. */
-    @Test
-    void aFileThatTheLocaleReadsOtherwiseIsRefused(@TempDir Path directory) throws IOException {
-        Files.writeString(directory.resolve("registry.mirror.password"), "hush-b\u00fccher");
-        String tree = "--spring.config.import=configtree:" + directory + "/";
-
-        try (TestServer server = TestServer.prepare(Ports.free(), 384, "-Dfile.encoding=GBK", tree)) {
-            server.launch();
-
-            assertThat(server.awaitExit()).isEqualTo(1);
-            assertThat(server.log())
-                    .contains("registry.mirror.password: 1.7.0 read its file in another encoding", "are in GBK")
-                    .doesNotContain("hush");
         }
     }
 }

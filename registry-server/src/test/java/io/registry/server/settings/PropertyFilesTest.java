@@ -2,9 +2,7 @@ package io.registry.server.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowable;
 
-import java.io.File;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -12,9 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.DisabledOnOs;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -79,27 +74,15 @@ class PropertyFilesTest {
         assertThat(read(directory.toUri()).cluster().name()).isEqualTo("b\u00fccher");
     }
 
-    /** The Raft log belongs to the name, and members that are not upgraded yet compare it. */
     @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-            UTF-8      | b\u00fccher              | b\u00c3\u00bccher
-            UTF-8      | ${word}-\\u00e4          | \u00c3\u00bc-\u00e4
-            ISO-8859-1 | b\u00fccher              | b\u00fccher
-            GBK        | \u6570\u636e             | \u00ca\u00fd\u00be\u00dd
-            """)
-    void aNameThatWasReadAsLatin1IsRefusedWithWhatToWrite(
-            String charset, String value, String earlier, @TempDir Path directory) throws IOException {
-        write(directory, "registry.cluster.name=" + value + "\nword=\u00fc", charset);
-
-        write(directory, "registry.cluster.name=" + advice(directory.toUri()), "UTF-8");
-
-        assertThat(read(directory.toUri()).cluster().name()).isEqualTo(earlier);
-    }
-
-    @ParameterizedTest
-    @CsvSource({"properties, UTF-8, '\ufeff'", "properties, UTF-16LE, '\ufeff'", "yml, UTF-8, ''"})
-    void aNameBeyondAsciiStaysWhereItWasAlwaysReadRightly(
-            String kind, String charset, String mark, @TempDir Path directory) throws IOException {
+    @CsvSource({
+        "properties, UTF-8, ''",
+        "properties, UTF-8, '\ufeff'",
+        "properties, UTF-16LE, '\ufeff'",
+        "yml, UTF-8, ''"
+    })
+    void aClustersNameMayGoBeyondAscii(String kind, String charset, String mark, @TempDir Path directory)
+            throws IOException {
         Files.writeString(
                 directory.resolve("application." + kind),
                 mark + "registry.cluster.name: \u8ba2\u5355",
@@ -109,23 +92,15 @@ class PropertyFilesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "registry.cluster.secret, UTF-8, another encoding",
-        "registry.cluster.second-secret, UTF-8, another encoding",
-        "registry.cluster.secret, GBK, neither UTF-8 nor UTF-16",
-        "registry.access.admin-password, GBK, neither UTF-8 nor UTF-16",
-        "word, GBK, neither UTF-8 nor UTF-16"
-    })
-    void aSecretThatWasReadAsLatin1IsRefusedWithHowToWriteIt(
-            String name, String charset, String cause, @TempDir Path directory) throws IOException {
-        write(directory, name + "=hush-hush\u6570\u636e", charset);
+    @ValueSource(strings = {"registry.cluster.secret", "registry.access.admin-password", "registry.data-dir", "word"})
+    void aValueInGbkIsRefused(String name, @TempDir Path directory) throws IOException {
+        write(directory, name + "=hush-hush\u6570\u636e", "GBK");
 
         assertThatThrownBy(() -> read(directory.toUri()))
-                .hasMessageContainingAll(cause, "line 1", "\\u00XX for each of its bytes")
+                .hasMessageContaining("line 1: neither UTF-8 nor UTF-16")
                 .hasMessageNotContaining("hush");
     }
 
-    /** One such byte made 1.7.0 read the whole file as ISO-8859-1, unless it had a mark. */
     @ParameterizedTest
     @ValueSource(strings = {"#\u00ff\nword=hush\u00c3\u00bc", "\u00ef\u00bb\u00bf#\nword=hush\u00ff"})
     void aFileInTwoEncodingsIsRefused(String bytes, @TempDir Path directory) throws IOException {
@@ -177,26 +152,12 @@ class PropertyFilesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"registry.cluster.secret", "phrase"})
-    void aSharedSecretInUtf16IsRefused(String file, @TempDir Path directory) throws IOException {
-        Files.writeString(directory.resolve("registry.cluster.secret"), "${phrase}");
-        Files.writeString(directory.resolve(file), MARK + "hush-hush\r\n", StandardCharsets.UTF_16LE);
+    @ValueSource(strings = {"UTF-8", "UTF-16LE"})
+    void aClustersSecretIsTheSameInEachEncoding(String charset, @TempDir Path directory) throws IOException {
+        String text = MARK + "${word:b\u00fccher}-horse-battery\r\n";
+        Files.writeString(directory.resolve("registry.cluster.secret"), text, Charset.forName(charset));
 
-        assertThatThrownBy(() -> read("configtree:" + directory + "/"))
-                .hasMessageStartingWith("registry.cluster.secret: 1.7.0 read it in another encoding")
-                .hasMessageContaining("what its bytes are in " + Charset.defaultCharset())
-                .hasMessageNotContaining("hush");
-    }
-
-    @Test
-    void aNameInUtf16IsRefusedWithWhatToWrite(@TempDir Path tree, @TempDir Path directory) throws IOException {
-        byte[] content = (MARK + "shop\r\n").getBytes(StandardCharsets.UTF_16LE);
-        Files.write(tree.resolve("registry.cluster.name"), content);
-
-        write(directory, "registry.cluster.name=" + advice("configtree:" + tree + "/"), "UTF-8");
-
-        assertThat(read(directory.toUri()).cluster().name())
-                .isEqualTo(new String(content, Charset.defaultCharset()).trim());
+        assertThat(read("configtree:" + directory + "/").cluster().secret()).isEqualTo("b\u00fccher-horse-battery");
     }
 
     /** The node reads the settings after Spring's have been filtered. */
@@ -209,20 +170,6 @@ class PropertyFilesTest {
 
         assertThat(RegistryProperties.read(Settings.of(environment)).cluster().name())
                 .isEqualTo("\ufffds\0hop");
-    }
-
-    @Test
-    void aPlaceholderInUtf16IsRefusedWithHowToKeepItsText(@TempDir Path directory) throws IOException {
-        Path file = directory.resolve("registry.access.admin-password");
-        Files.writeString(file, MARK + "hush${ab:cd}word\r\n", StandardCharsets.UTF_16LE);
-        assertThatThrownBy(() -> read("configtree:" + directory + "/"))
-                .hasMessageContainingAll("a placeholder in UTF-16", "\\${")
-                .hasMessageNotContaining("hush");
-
-        Files.writeString(file, "hush\\${ab:cd}word\r\n");
-
-        assertThat(read("configtree:" + directory + "/").access().adminPassword())
-                .isEqualTo("hush${ab:cd}word");
     }
 
     @Test
@@ -244,40 +191,6 @@ class PropertyFilesTest {
         assertThatThrownBy(() -> read(directory.toUri())).hasMessageContaining("at least 8 characters");
     }
 
-    /** Without such a directory, the value is read as it is meant. */
-    @ParameterizedTest
-    @EnabledIfSystemProperty(named = "sun.jnu.encoding", matches = "UTF-8")
-    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "no name ends with a space there")
-    @CsvSource(delimiter = '|', textBlock = """
-            \u6570\u636e    | \u6570\u636e | \u00e6\u0095\u00b0\u00e6\u008d\u00ae
-            '\u00fc '       | \u00fc       | \u00c3\u00bc
-            '\u00fc '       | \u00fc       | '\u00c3\u00bc '
-            \\u00e4/\u00fc  | \u00e4/\u00fc | \u00e4/\u00c3\u00bc
-            'data '         | data         | 'data '
-            data\\u00a0     | data         | 'data\u00a0'
-            """)
-    void aDirectoryUnderAnEarlierSpellingIsRefusedWithWhatToWrite(
-            String value, String meant, String earlier, @TempDir Path directory) throws IOException {
-        write(directory, "base=" + slashed(directory) + "/" + value + "\nregistry.data-dir=${base}", "UTF-8");
-        assertThat(read(directory.toUri()).dataDir()).isEqualTo(directory.resolve(meant));
-        Files.createDirectories(directory.resolve(meant));
-        Path used = Files.createDirectories(directory.resolve(earlier));
-
-        write(directory, "registry.data-dir=" + advice(directory.toUri()), "UTF-8");
-
-        assertThat(read(directory.toUri()).dataDir()).isEqualTo(used);
-    }
-
-    @Test
-    @EnabledIfSystemProperty(named = "sun.jnu.encoding", matches = "UTF-8")
-    void aDirectoryInGbkIsRefusedWithWhatToWrite(@TempDir Path directory) throws IOException {
-        write(directory, "registry.data-dir=\u6570\u636e", "GBK");
-
-        write(directory, "registry.data-dir=" + advice(directory.toUri()), "UTF-8");
-
-        assertThat(read(directory.toUri()).dataDir()).isEqualTo(Path.of("\u00ca\u00fd\u00be\u00dd"));
-    }
-
     /** One file for each setting, as engines of containers hand secrets over. */
     @Test
     void aMarkIsNoPartOfASecretNorIsTheEndOfItsLine(@TempDir Path directory) throws IOException {
@@ -287,29 +200,8 @@ class PropertyFilesTest {
                 .isEqualTo("correct horse");
     }
 
-    /** On Java 17 the locale decides how 1.7.0 read the mark. */
-    @Test
-    @EnabledIfSystemProperty(named = "file.encoding", matches = "UTF-8")
-    void aSharedSecretMayHaveAMark(@TempDir Path directory) throws IOException {
-        Files.writeString(directory.resolve("registry.cluster.secret"), MARK + "correct horse battery\r\n");
-
-        assertThat(read("configtree:" + directory + "/").cluster().secret()).isEqualTo("correct horse battery");
-    }
-
     private static void write(Path directory, String properties, String charset) throws IOException {
         Files.writeString(directory.resolve("application.properties"), properties, Charset.forName(charset));
-    }
-
-    /** Returns what the refusal of these settings says to write. */
-    private static String advice(Object location) {
-        Throwable refusal = catchThrowable(() -> read(location));
-        assertThat(refusal).isInstanceOf(StartupException.class).hasMessageContaining("in properties as ");
-        return String.valueOf(refusal.getMessage()).replaceFirst(".* in properties as ([^;]*);.*", "$1");
-    }
-
-    /** In a file of properties, a backslash is an escape. */
-    private static String slashed(Path path) {
-        return path.toString().replace(File.separatorChar, '/');
     }
 
     private static RegistryProperties read(Object location) {

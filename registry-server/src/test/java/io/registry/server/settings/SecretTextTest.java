@@ -240,7 +240,10 @@ class SecretTextTest {
         for (String name : List.of("cluster.secret", "cluster.second-secret", "access.token-keys")) {
             assertThat(refusal("properties", "registry." + name + "=" + value))
                     .startsWith("registry." + name + ": " + finding)
-                    .contains(name.contains("second") ? "Remove it" : "docs/changing-secrets.md#")
+                    .contains(
+                            name.contains("second")
+                                    ? "Remove it"
+                                    : name.contains("keys") ? "restart the applications" : "stop all members")
                     .doesNotContain(value);
         }
     }

@@ -117,7 +117,7 @@ class SettingsTest {
     @ValueSource(strings = {"REGISTRY_CLUSTER_SECRET", "REGISTRY_ACCESS_ADMIN_PASSWORD", "REGISTRY_MIRROR_SERVERS"})
     void aVariableThatTheLocaleCouldNotDecodeIsRefused(String name) {
         assertThatThrownBy(() -> warnings(variables(Map.of(name, "hush-hush\ufffd"))))
-                .hasMessageContainingAll(name, "could not be decoded", "\\ufffd for a byte")
+                .hasMessageContainingAll(name, "could not be decoded", "a UTF-8 locale")
                 .hasMessageNotContaining("hush");
     }
 

@@ -38,7 +38,7 @@ public final class GrayOperator {
         private static final long serialVersionUID = 1L;
     }
 
-    /** Asks a promotion for its default condition, like null. A member of 1.7.0 takes it for a wrong MD5. It goes in 2.1.0. */
+    /** Asks a promotion for its default condition, like null. */
     public static final String UNEDITED = "unedited";
 
     private final PersistentStore store;

@@ -142,8 +142,7 @@ final class ListenerQueries {
 
     /** Asks all members, and does not block. */
     CompletableFuture<List<MemberResult<Found>>> ask(List<ConfigKey> keys) {
-        // Members of 1.7.0 know only the first call. That goes in 2.1.0.
-        return keys.size() == 1 ? members.askAll(OF_ENTRY, keys.get(0)) : members.askAll(OF_ENTRIES, new Entries(keys));
+        return members.askAll(OF_ENTRIES, new Entries(keys));
     }
 
     private Operation unlistenedOperation() {

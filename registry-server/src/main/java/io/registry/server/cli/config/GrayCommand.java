@@ -371,10 +371,8 @@ public abstract class GrayCommand extends EntryCommand {
                 if (confirmed || e.status() != HttpURLConnection.HTTP_CONFLICT) {
                     throw e;
                 }
-                // The mention of 1.7.0 goes in 2.1.0.
-                throw new CommandFailure(Entry.name(key) + ": edited after the release began, or the server is"
-                        + " 1.7.0 and cannot tell, so nothing was promoted (expected: --yes, once the text of the"
-                        + " release includes every edit)");
+                throw new CommandFailure(Entry.name(key) + ": edited after the release began, so nothing was promoted"
+                        + " (expected: --yes, once the text of the release includes every edit)");
             }
             GrayWarnings.of(terminal, store, key).unreached(key);
             return report(terminal, key, release, "promoted", new ChangeWait());
