@@ -43,6 +43,9 @@ export default {
   'obstacle.clients-unread': 'Nodes there that did not answer when asked for their clients: {0}.',
   'obstacle.entries-mcp':
     'Versions of MCP servers there: {0}. This server does not serve them, so their clients cannot move.',
+  'obstacle.entries-ai':
+    "Other entries of Nacos's AI registry, which are not compared: {0}. Keep Nacos for their clients.",
+  'obstacle.ai-endpoints': 'Services with endpoints of MCP servers or agents there, which are not compared: {0}.',
   'obstacle.entries-changed-here':
     'Entries that were created, edited or deleted only here: {0}. Readers there do not see that.',
   'obstacle.entries-published':

@@ -42,6 +42,8 @@ export default {
   'obstacle.clients-there': '仍有 {0} 个客户端连接着对端。',
   'obstacle.clients-unread': '查询客户端时，{0} 个对端节点没有响应。',
   'obstacle.entries-mcp': '对端有 {0} 个 MCP Server 版本。本端不提供 MCP 注册服务，它们的客户端无法迁移。',
+  'obstacle.entries-ai': 'Nacos 的 AI 注册中心另有 {0} 项配置，不参与比较。请为它们的客户端保留 Nacos。',
+  'obstacle.ai-endpoints': '对端有 {0} 个服务是 MCP Server 或 Agent 的端点，不参与比较。',
   'obstacle.entries-changed-here': '{0} 项配置只在本端新建、修改或删除过，对端的读取方看不到这些变更。',
   'obstacle.entries-published': '{0} 项配置由 Dubbo 提供者发布。请导出它迁移后新增的配置，或先迁移它的消费者。',
   'obstacle.persistent-there': '对端有 {0} 个持久实例。如果是应用自行注册的，请先迁移它的消费者。',

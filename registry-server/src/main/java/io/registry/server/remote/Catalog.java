@@ -80,7 +80,7 @@ public record Catalog(RemoteServer server) {
 
     /** Returns the namespaces that have instances, created or not. Nacos 3 has no such call, and gives none. */
     public Set<String> namespacesWithServices() throws RemoteException, InterruptedException {
-        if (server.product() == Product.NACOS_3) {
+        if (!server.dialect().namesAllServices()) {
             return Set.of();
         }
         JsonNode names = server.call(Call.get("v1/ns/service/names"));

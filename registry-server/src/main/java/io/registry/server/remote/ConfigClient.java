@@ -35,12 +35,16 @@ public record ConfigClient(RemoteServer server, int pageSize) {
         this(server, RemoteServer.PAGE_SIZE);
     }
 
-    /** @param tenant the namespace as that server spells it */
-    public record Listed(ConfigKey key, String tenant, boolean present, String md5, String type, String application) {}
+    /**
+     * @param tenant the namespace as that server spells it
+     * @param tags empty before Nacos 3.1, whose list lacks them
+     */
+    public record Listed(
+            ConfigKey key, String tenant, boolean present, String md5, String type, String application, String tags) {
 
-    /** Nacos 3 stores each version of an MCP server as such an entry, beside others for its versions and tools. */
-    public static boolean isMcpServer(ConfigKey key) {
-        return key.group().equals("mcp-server") && key.dataId().endsWith("-mcp-server.json");
+        public boolean isAi() {
+            return NacosOwn.isAi(key, List.of(tags.split(",", -1)));
+        }
     }
 
     /** Before Nacos 3, {@code public} is another namespace than the default one. Its entries come last. */
@@ -70,7 +74,7 @@ public record ConfigClient(RemoteServer server, int pageSize) {
 
     /** Returns the row under which an absent entry would be listed. */
     public Listed place(ConfigKey key) {
-        return new Listed(key, tenant(key.namespace()), false, "", "", "");
+        return new Listed(key, tenant(key.namespace()), false, "", "", "", "");
     }
 
     private String tenant(String namespace) {
@@ -102,7 +106,8 @@ public record ConfigClient(RemoteServer server, int pageSize) {
                 true,
                 text == null ? Json.text(row, "md5") : ConfigOperator.md5(text),
                 Json.text(row, "type"),
-                Json.text(row, "appName"));
+                Json.text(row, "appName"),
+                Json.text(row, "configTags"));
     }
 
     public String path() {
@@ -182,7 +187,7 @@ public record ConfigClient(RemoteServer server, int pageSize) {
         return call.with("casMd5", md5 == null ? NO_MD5 : md5);
     }
 
-    /** Nacos has none of the following calls for gray releases. */
+    /** The following calls for gray releases are only for a server of this project. */
     public boolean isNacos() {
         return server.product() != RemoteServer.Product.REGISTRY;
     }

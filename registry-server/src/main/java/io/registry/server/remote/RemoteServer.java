@@ -4,6 +4,7 @@ import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.query.Paging;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,9 +30,6 @@ public final class RemoteServer {
     /** How often a list is read from its start because it changed between two pages. */
     private static final int LIST_ATTEMPTS = 3;
 
-    private static final String STATE_V1 = "v1/console/server/state";
-    private static final String STATE_V3 = "v3/admin/core/state";
-
     /** What the lists call their rows. */
     private static final List<String> ROWS = List.of("pageItems", "list", "serviceList", "subscribers");
 
@@ -42,8 +40,6 @@ public final class RemoteServer {
 
     /** How this project and Nacos refuse a login, whichever of name and password is wrong. */
     private static final Pattern UNKNOWN_USER = Pattern.compile("(?i)user not found|unknown user");
-
-    private static final Pattern VERSION = Pattern.compile("[1-9]\\.[\\w.+-]{1,30}");
 
     public enum Product {
         NACOS_1,
@@ -97,56 +93,47 @@ public final class RemoteServer {
     }
 
     private final Endpoint endpoint;
-    private final Product product;
-    private final String version;
+    private final Dialect dialect;
     private final Credentials credentials;
 
-    private RemoteServer(Endpoint endpoint, Product product, String version, Credentials credentials) {
+    private RemoteServer(Endpoint endpoint, Dialect dialect, Credentials credentials) {
         this.endpoint = endpoint;
-        this.product = product;
-        this.version = version;
+        this.dialect = dialect;
         this.credentials = credentials;
     }
 
     /** Takes a server for one of this project, without asking it. */
     public static RemoteServer assumed(Endpoint endpoint) {
-        return new RemoteServer(endpoint, Product.REGISTRY, "", Credentials.NONE);
+        return new RemoteServer(endpoint, Dialect.OWN, Credentials.NONE);
     }
 
     /** Asks a server what it is. The result does not log in. */
     public static RemoteServer at(Endpoint endpoint) throws RemoteException, InterruptedException {
         RemoteServer unknown = assumed(endpoint);
-        try {
-            // This project answers here too, with the version of Nacos 2 whose protocol it speaks.
-            String version = unknown.askVersion(STATE_V3);
-            return new RemoteServer(
-                    endpoint, version.startsWith("2.") ? Product.REGISTRY : Product.NACOS_3, version, Credentials.NONE);
-        } catch (RemoteException e) {
-            if (e.isTransient()) {
-                throw e;
+        Iterator<String> states = Dialect.STATES.iterator();
+        while (true) {
+            try {
+                return new RemoteServer(endpoint, unknown.ask(states.next()), Credentials.NONE);
+            } catch (RemoteException e) {
+                if (e.isTransient() || !states.hasNext()) {
+                    throw e;
+                }
             }
-            String version = unknown.askVersion(STATE_V1);
-            return new RemoteServer(
-                    endpoint, version.startsWith("1.") ? Product.NACOS_1 : Product.NACOS_2, version, Credentials.NONE);
         }
     }
 
-    private String askVersion(String path) throws RemoteException, InterruptedException {
-        String stated = Json.text(call(Call.get(path)), "version");
-        if (!VERSION.matcher(stated).matches()) {
-            throw RemoteException.unusable(address() + " states no version");
-        }
-        return stated;
+    private Dialect ask(String state) throws RemoteException, InterruptedException {
+        return Dialect.of(state, envelope(Call.get(state)), address());
     }
 
     /** Fails unless the server still answers. */
     public void ping() throws RemoteException, InterruptedException {
-        askVersion(speaksV3() ? STATE_V3 : STATE_V1);
+        ask(dialect.state());
     }
 
     /** Returns whether an operator must log in. Nacos's own statement about that cannot be trusted. */
     public boolean needsLogin() throws RemoteException, InterruptedException {
-        if (product == Product.REGISTRY) {
+        if (product() == Product.REGISTRY) {
             return true;
         }
         try {
@@ -175,7 +162,7 @@ public final class RemoteServer {
     }
 
     public RemoteServer as(Credentials caller) {
-        return new RemoteServer(endpoint, product, version, caller);
+        return new RemoteServer(endpoint, dialect, caller);
     }
 
     /** For optional calls: a denial does not ask for a password. */
@@ -188,16 +175,15 @@ public final class RemoteServer {
     }
 
     public Product product() {
-        return product;
+        return dialect.product();
     }
 
-    public String version() {
-        return version;
+    public Dialect dialect() {
+        return dialect;
     }
 
-    /** Returns whether the calls below {@code v3} are those to use, instead of those below {@code v1}. */
     public boolean speaksV3() {
-        return product == Product.NACOS_3 || product == Product.REGISTRY;
+        return dialect.speaksV3();
     }
 
     public String address() {
@@ -281,7 +267,7 @@ public final class RemoteServer {
         return json.path("code").isInt() && json.has("data");
     }
 
-    private static JsonNode data(JsonNode json) {
+    static JsonNode data(JsonNode json) {
         return isEnvelope(json) ? json.path("data") : json;
     }
 
@@ -395,6 +381,6 @@ public final class RemoteServer {
 
     @Override
     public String toString() {
-        return (product == Product.REGISTRY ? "the registry" : "Nacos " + version) + " at " + address();
+        return (product() == Product.REGISTRY ? "the registry" : "Nacos " + dialect.version()) + " at " + address();
     }
 }

@@ -90,6 +90,23 @@ class DumpImportTest {
     }
 
     @Test
+    void whatNacosKeepsForItselfIsLeftOutAndASchemaIsNamed() throws IOException {
+        String sql = """
+                INSERT INTO config_info (group_id, tenant_id, data_id, content, c_schema) VALUES
+                ('nacos_internal', 'NS', 'lease', '1', NULL), ('G', '_nacos_internal_', 'progress', '1', NULL),
+                ('G', 'NS', 'a', 'text', '{}');
+                INSERT INTO users (username, password) VALUES ('__nacos_anonymous__', 'any');
+                INSERT INTO roles (username, role) VALUES
+                ('__nacos_anonymous__', '__nacos_anonymous_role__'), ('nacos', '__nacos_vis__.u.1');
+                INSERT INTO permissions (role, resource, action) VALUES ('__nacos_anonymous_role__', '*:*:*', 'r');
+                """.replace("'NS'", "'" + namespace + "'");
+
+        assertThat(importing("own.sql", sql, WITH_USERS).is(0).out())
+                .contains("left out: Nacos's own bookkeeping", "left out: the user and roles that Nacos makes")
+                .contains("/G/a is copied without its schema", "the target has 1 of 1 items");
+    }
+
+    @Test
     void aRepeatedRunCopiesChangesAndKeepsWhatWasDoneHere() throws IOException {
         String sql = sample();
         importing("monday 1.sql", sql, "--only=entries").is(0);

@@ -1359,8 +1359,8 @@ class TransferTest {
             String line =
                     "export --to=" + nacos.address() + " --server=" + here.address() + " --namespaces=" + namespace;
             assertThat(new TransferRun(line + " --dry-run", "").ends(1))
-                    .contains("/G/a beta: a beta of Nacos matches single addresses")
-                    .contains("/G/a canary: Nacos has only a beta and tags");
+                    .contains("/G/a beta: a rule of Nacos matches single addresses")
+                    .contains("/G/a canary: before 3.2.2 Nacos has only a beta and tags");
         }
     }
 

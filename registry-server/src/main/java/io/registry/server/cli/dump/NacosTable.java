@@ -12,7 +12,7 @@ public enum NacosTable {
             "id data_id group_id content md5 gmt_create gmt_modified src_user src_ip app_name tenant_id c_desc c_use"
                     + " effect type c_schema encrypted_data_key",
             "tenant_id group_id data_id",
-            "id content md5 gmt_modified src_user app_name c_desc type encrypted_data_key"),
+            "id content md5 gmt_modified src_user app_name c_desc c_use effect type c_schema encrypted_data_key"),
     CONFIG_TAGS_RELATION(
             "id tag_name tag_type data_id group_id tenant_id nid", "tenant_id group_id data_id tag_name", ""),
     CONFIG_INFO_BETA(

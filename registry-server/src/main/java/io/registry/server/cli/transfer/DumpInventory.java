@@ -11,6 +11,7 @@ import io.registry.server.core.model.config.GrayRule;
 import io.registry.server.core.persistent.ImportMark;
 import io.registry.server.remote.Catalog.Namespace;
 import io.registry.server.remote.ConfigClient.Listed;
+import io.registry.server.remote.NacosOwn;
 import io.registry.server.remote.RemoteServer;
 import io.registry.server.remote.RemoteServer.Product;
 import java.net.URLEncoder;
@@ -54,7 +55,8 @@ final class DumpInventory implements Inventory {
     DumpInventory(Dump dump, String fileName) {
         this.dump = dump;
         this.fileName = fileName;
-        this.isNacos3 = rows(NacosTable.CONFIG_INFO).anyMatch(row -> NACOS_3_COPY.equals(row.get("src_user")));
+        this.isNacos3 = rows(NacosTable.CONFIG_INFO)
+                .anyMatch(row -> NACOS_3_COPY.equals(row.get("src_user")) || NacosOwn.isBookkeeping(key(row)));
         Map<List<Object>, String> tags = rows(NacosTable.CONFIG_TAGS_RELATION)
                 .collect(Collectors.groupingBy(
                         row -> List.of(key(row), text(row, "tenant_id")),
@@ -83,6 +85,7 @@ final class DumpInventory implements Inventory {
                         text(row, "c_desc"),
                         tags,
                         text(row, "encrypted_data_key")),
+                EntryCopy.extras(name -> text(row, name.equals("effect") ? name : "c_" + name)),
                 ConfigOperator.md5(content),
                 millis(text(row, "gmt_modified")));
     }
@@ -144,8 +147,8 @@ final class DumpInventory implements Inventory {
     public List<Listed> entries(String namespace) {
         List<Listed> listed = new ArrayList<>();
         ConfigKey.within(namespace, entries)
-                .forEach((key, twins) -> twins.forEach(
-                        (tenant, entry) -> listed.add(new Listed(key, tenant, true, entry.md5(), "", ""))));
+                .forEach((key, twins) -> twins.forEach((tenant, entry) -> listed.add(new Listed(
+                        key, tenant, true, entry.md5(), "", "", entry.fields().getOrDefault("configTags", "")))));
         return listed;
     }
 

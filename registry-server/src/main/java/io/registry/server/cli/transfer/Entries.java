@@ -4,7 +4,9 @@ import io.registry.server.cli.shell.Workers;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.remote.ConfigClient;
 import io.registry.server.remote.ConfigClient.Listed;
+import io.registry.server.remote.NacosOwn;
 import io.registry.server.remote.RemoteException;
+import io.registry.server.remote.RemoteServer.Product;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -31,8 +33,16 @@ record Entries(
 
     static final String NOT_RETURNED = "the source lists it, but does not return it";
 
-    private static final String MCP_SERVERS = "the source has MCP servers, in the group mcp-server; their entries are"
-            + " copied, but this server does not serve them, so their clients cannot move";
+    private static final String AI_COPIED =
+            "the source has MCP servers, agents, prompts or skills of Nacos's AI registry;"
+                    + " their entries are copied, but this server does not serve them, so their clients cannot move";
+
+    private static final String AI_LEFT = "left out: the entries of Nacos's AI registry, which only Nacos may write";
+
+    private static final String BOOKKEEPING_LEFT = "left out: Nacos's own bookkeeping, in the group " + NacosOwn.GROUP;
+
+    private static final String SCHEMAS_HIDDEN = "this version of Nacos does not show the schema of an entry, and"
+            + " erases it when the entry is replaced; publish any schema there again";
 
     private static final int SHARP_DROP_MIN = 3;
 
@@ -45,9 +55,32 @@ record Entries(
         return new ConfigClient(Objects.requireNonNull(inventory.server()));
     }
 
+    /** Returns why an entry is neither copied nor compared, on whichever side it is; otherwise the empty text. */
+    private String whyLeftOut(Listed row) {
+        if (inventory.product() != Product.NACOS_3 && target.server().product() != Product.NACOS_3) {
+            return "";
+        }
+        return NacosOwn.isBookkeeping(row.key()) ? BOOKKEEPING_LEFT : row.isAi() && !options.imports() ? AI_LEFT : "";
+    }
+
+    /** Returns a side's entries without those that are left out. */
+    Map<ConfigKey, Listed> index(ConfigClient side, String namespace) throws RemoteException, InterruptedException {
+        Map<ConfigKey, Listed> index = side.index(namespace);
+        index.values().removeIf(row -> !whyLeftOut(row).isEmpty());
+        return index;
+    }
+
+    /** Returns whether a side has no entry but those that Nacos makes again after it has lost its data. */
+    boolean isEmpty(ConfigClient side, String namespace) throws RemoteException, InterruptedException {
+        return index(side, namespace).values().stream().allMatch(Listed::isAi);
+    }
+
     private record Pair(Listed theirs, @Nullable Listed ours) {}
 
     void settle(Pass pass, Set<String> namespaces) throws IOException, InterruptedException {
+        if (target.server().dialect().hidesSchemas() && (options.overwrite() || options.follow())) {
+            pass.note(SCHEMAS_HIDDEN);
+        }
         List<Pair> pairs = new ArrayList<>();
         Map<String, Releases> releases = new TreeMap<>();
         for (String namespace : namespaces) {
@@ -82,10 +115,13 @@ record Entries(
 
     private List<Pair> pairs(Pass pass, String namespace) throws RemoteException, InterruptedException {
         List<Listed> theirs = inventory.entries(namespace);
-        Map<ConfigKey, Listed> ours = target.index(namespace);
+        Map<ConfigKey, Listed> ours = index(target, namespace);
         Map<ConfigKey, Pair> pairs = new HashMap<>();
         for (Listed row : theirs) {
-            if (pairs.putIfAbsent(row.key(), new Pair(row, ours.get(row.key()))) != null) {
+            String leftOut = whyLeftOut(row);
+            if (!leftOut.isEmpty()) {
+                pass.note(leftOut);
+            } else if (pairs.putIfAbsent(row.key(), new Pair(row, ours.get(row.key()))) != null) {
                 pass.leave(
                         new Item(Item.Kind.ENTRY, EntryCopy.item(row.key()).name() + " of the tenant public"),
                         "the default namespace has one of the same name, and here the two are one namespace");
@@ -105,10 +141,17 @@ record Entries(
         return seen.computeIfAbsent(namespace, any -> new HashSet<>());
     }
 
-    /** Returns whether so many of a namespace's entries are gone that the source may have lost its data. */
+    /**
+     * Returns whether so many of a namespace's entries are gone that the source may have lost its data. Those of the AI
+     * registry do not count, since a new Nacos can come with many.
+     */
     static boolean isSharpDrop(Collection<ConfigKey> before, Set<ConfigKey> now) {
-        long lost = before.stream().filter(key -> !now.contains(key)).count();
-        return now.isEmpty() || lost > 0 && lost == before.size() || lost >= SHARP_DROP_MIN && 2 * lost > before.size();
+        List<ConfigKey> counted =
+                before.stream().filter(key -> !NacosOwn.isAi(key, List.of())).toList();
+        long lost = counted.stream().filter(key -> !now.contains(key)).count();
+        return now.isEmpty()
+                || lost > 0 && lost == counted.size()
+                || lost >= SHARP_DROP_MIN && 2 * lost > counted.size();
     }
 
     /** Forgets the marks of entries that neither side has, unless the source may yet get its data back. */
@@ -144,8 +187,12 @@ record Entries(
                 throw e;
             }
         });
-        if (ConfigClient.isMcpServer(key) && options.imports()) {
-            pass.note(MCP_SERVERS);
+        if (pair.theirs().isAi() && options.imports()) {
+            pass.note(AI_COPIED);
+        }
+        if (!wanted.extras().isEmpty()) {
+            pass.note(item + " is copied without its "
+                    + String.join(" and ", wanted.extras().keySet()) + ", which only Nacos keeps");
         }
         pass.settle(item, EntryCopy.values(wanted), EntryCopy.values(present), check, () -> {
             if (options.history() && present == null) {

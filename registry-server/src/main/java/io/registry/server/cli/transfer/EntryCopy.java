@@ -11,9 +11,12 @@ import io.registry.server.remote.Json;
 import io.registry.server.remote.RemoteException;
 import io.registry.server.remote.RemoteServer;
 import io.registry.server.remote.StoredText;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -21,8 +24,19 @@ import tools.jackson.databind.JsonNode;
  * A configuration entry as a transfer compares and copies it.
  *
  * @param fields the parameters of a publication, as this project would store them
+ * @param extras those of the {@link #EXTRAS} that it has, which are neither compared nor copied
  */
-record EntryCopy(Map<String, String> fields, String md5, long modifiedMillis) {
+record EntryCopy(Map<String, String> fields, Map<String, String> extras, String md5, long modifiedMillis) {
+
+    /** What only Nacos keeps about an entry. A publication erases each one that it does not repeat. */
+    private static final List<String> EXTRAS = List.of("effect", "schema", "use");
+
+    static Map<String, String> extras(UnaryOperator<String> valueOf) {
+        Map<String, String> extras = new TreeMap<>();
+        EXTRAS.forEach(name -> extras.put(name, valueOf.apply(name)));
+        extras.values().removeIf(String::isBlank);
+        return extras;
+    }
 
     static Item item(ConfigKey key) {
         return new Item(Item.Kind.ENTRY, ImportMark.name(key));
@@ -67,6 +81,7 @@ record EntryCopy(Map<String, String> fields, String md5, long modifiedMillis) {
         String actual = ConfigOperator.md5(Json.required(detail, "content"));
         return new EntryCopy(
                 fields(detail),
+                extras(name -> Json.text(detail, name)),
                 md5.matches("[0-9a-f]{32}") ? md5 : actual,
                 detail.path("modifyTime").asLong(0));
     }
@@ -113,7 +128,12 @@ record EntryCopy(Map<String, String> fields, String md5, long modifiedMillis) {
         if (fields.getOrDefault("content", "").isBlank()) {
             throw RemoteException.unusable("its text is empty or blank, which an entry cannot be");
         }
-        target.server().call(target.publication(place, fields, before == null ? null : before.md5()));
+        target.server()
+                .call(
+                        before == null
+                                ? target.publication(place, fields, null)
+                                : target.publication(place, fields, before.md5())
+                                        .with(before.extras()));
     }
 
     @Override

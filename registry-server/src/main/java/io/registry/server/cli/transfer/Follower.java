@@ -130,8 +130,8 @@ final class Follower {
 
     private void follow(String namespace, boolean queues, List<ConfigKey> searched)
             throws IOException, InterruptedException {
-        Map<ConfigKey, Listed> theirs = entries.source().index(namespace);
-        Map<ConfigKey, Listed> ours = entries.target().index(namespace);
+        Map<ConfigKey, Listed> theirs = entries.index(entries.source(), namespace);
+        Map<ConfigKey, Listed> ours = entries.index(entries.target(), namespace);
         if (queues) {
             unsearched.addAll(theirs.keySet());
         }

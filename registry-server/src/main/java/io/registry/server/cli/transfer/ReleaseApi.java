@@ -11,21 +11,22 @@ import io.registry.server.core.model.config.GrayRule;
 import io.registry.server.remote.Call;
 import io.registry.server.remote.ConfigClient;
 import io.registry.server.remote.ConfigClient.Listed;
+import io.registry.server.remote.Dialect;
 import io.registry.server.remote.Entry;
 import io.registry.server.remote.Json;
 import io.registry.server.remote.RemoteException;
 import io.registry.server.remote.RemoteServer;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** The calls about gray releases of one side. Nacos has only a beta and tags, and lists neither. */
+/** The calls about gray releases of one side. Nacos lists none, and before 3.2.2 has only a beta and tags. */
 record ReleaseApi(ConfigClient entries) {
 
     /** Nacos serves a tagged text from a cache, which follows a write a moment later. */
@@ -38,8 +39,23 @@ record ReleaseApi(ConfigClient entries) {
      * @param text null in a list
      * @param type empty unless it is known to have no plain entry
      * @param modifiedMillis 0 if unknown
+     * @param priority the one that it has in Nacos, or would get there as a new release
      */
-    record Release(GrayRule rule, String md5, @Nullable String text, String dataKey, String type, long modifiedMillis) {
+    record Release(
+            GrayRule rule,
+            String md5,
+            @Nullable String text,
+            String dataKey,
+            String type,
+            long modifiedMillis,
+            int priority) {
+
+        /** Returns it as it would be in place of {@code before}, whose priority an operator may have chosen. */
+        Release replacing(@Nullable Release before) {
+            return before == null || !NacosRules.isNamed(rule) || before.rule.kind() != rule.kind()
+                    ? this
+                    : new Release(rule, md5, text, dataKey, type, modifiedMillis, before.priority);
+        }
 
         Values values() {
             Map<String, String> fields = Map.of(
@@ -61,9 +77,32 @@ record ReleaseApi(ConfigClient entries) {
         return entries.isNacos();
     }
 
-    /** From 2.5 on, Nacos names a tag like a release, and has its changes in the history. */
-    private boolean namesTags() {
-        return !server().version().matches("(1|2\\.[0-4])\\..*");
+    private Dialect dialect() {
+        return server().dialect();
+    }
+
+    /** Returns whether a client that matches both releases gets the first one on this side. */
+    boolean prefers(Release one, Release other) {
+        if (!isNacos()) {
+            return one.rule().compareTo(other.rule()) < 0;
+        }
+        return one.priority() == other.priority()
+                ? one.rule().name().compareTo(other.rule().name()) < 0
+                : one.priority() > other.priority();
+    }
+
+    /** Returns why this side would not have such a release as the other has it, or the empty text. */
+    String obstacle(ConfigKey key, GrayRule rule) {
+        if (!isNacos()) {
+            return "";
+        }
+        if (!dialect().hasNamedReleases() && NacosRules.isNamed(rule)) {
+            return "before 3.2.2 Nacos has only a beta and tags, so its clients get the base text there";
+        }
+        if (!dialect().hasNamedReleases() && rule.tag() != null && key.dataId().startsWith("cipher-")) {
+            return "before 3.2.2 Nacos does not show the stored text of an encrypted tag";
+        }
+        return NacosRules.obstacle(rule);
     }
 
     /** Returns the releases of a namespace by entry and name; none of Nacos. */
@@ -80,16 +119,15 @@ record ReleaseApi(ConfigClient entries) {
         return found;
     }
 
-    /** Returns the names of the tagged texts that Nacos's history shows for an entry, also of stopped ones. */
-    List<String> tags(Listed entry) throws RemoteException, InterruptedException {
-        List<String> names = new ArrayList<>();
-        for (Entry row : namesTags() ? entries.versions(entry) : List.<Entry>of()) {
-            String name = releaseOf(entry, row);
-            if (name.startsWith(GrayRule.TAG_PREFIX)) {
-                names.add(name);
-            }
+    /** Returns the names of the releases that Nacos's history shows for an entry, but not as stopped. */
+    Set<String> namesInHistory(Listed entry) throws RemoteException, InterruptedException {
+        Map<String, Entry> newest = new HashMap<>();
+        for (Entry row : dialect().hasReleasesInHistory() ? entries.versions(entry) : List.<Entry>of()) {
+            newest.putIfAbsent(releaseOf(entry, row), row);
         }
-        return names;
+        newest.remove("");
+        newest.values().removeIf(Entry::isDeletion);
+        return newest.keySet();
     }
 
     /** Nacos 3 names the release of a version only in its details. */
@@ -106,44 +144,54 @@ record ReleaseApi(ConfigClient entries) {
     @Nullable
     Release read(Listed entry, String name) throws RemoteException, InterruptedException {
         if (isNacos()) {
-            return name.equals(GrayRule.BETA)
-                    ? beta(entry)
-                    : name.startsWith(GrayRule.TAG_PREFIX) ? tagged(entry, name) : null;
+            if (name.equals(GrayRule.BETA)) {
+                return ofNacos(name, server().find(aboutBeta("GET", entry)));
+            }
+            if (dialect().hasNamedReleases()) {
+                return ofNacos(name, server().find(aboutNamed("GET", entry, name)));
+            }
+            return name.startsWith(GrayRule.TAG_PREFIX) ? tagged(entry, name) : null;
         }
         Entry row = entries.release(entry.key(), name, false).orElse(null);
         return row == null ? null : own(row, text(row.json()));
     }
 
     private static Release own(Entry row, @Nullable String text) throws RemoteException {
+        GrayRule rule = checked(row::rule);
         return new Release(
-                checked(row::rule),
+                rule,
                 Json.required(row.json(), "md5"),
                 text,
                 row.field(Entry.DATA_KEY),
                 row.json().path("hasPlainText").asBoolean(true) ? "" : row.field("type"),
-                row.millis("modifyTime"));
+                row.millis("modifyTime"),
+                NacosRules.priority(rule));
     }
 
-    private @Nullable Release beta(Listed entry) throws RemoteException, InterruptedException {
-        JsonNode row = server().find(aboutBeta("GET", entry));
+    private static @Nullable Release ofNacos(String name, @Nullable JsonNode row) throws RemoteException {
         if (row == null || !row.isObject()) {
             return null;
         }
-        String addresses = row.hasNonNull("betaIps")
-                ? Json.text(row, "betaIps")
-                : Json.text(Json.embedded(row, "grayRule"), "expr");
+        JsonNode stated = Json.embedded(row, "grayRule");
+        GrayRule rule = checked(() -> row.hasNonNull("betaIps")
+                ? GrayRules.of(name, GrayRule.Kind.ADDRESSES, Json.text(row, "betaIps"))
+                : NacosRules.read(name, stated));
         String text = text(row);
         return new Release(
-                checked(() -> GrayRules.of(GrayRule.BETA, GrayRule.Kind.ADDRESSES, addresses)),
+                rule,
                 ConfigOperator.md5(text),
                 text,
                 Json.text(row, "encryptedDataKey"),
                 "",
-                row.path("modifyTime").asLong(0));
+                row.path("modifyTime").asLong(0),
+                stated.path("priority").asInt(NacosRules.priority(rule)));
     }
 
     /** Only the clients' call shows a tagged text. It would show the beta to a caller whose address is in that. */
     private @Nullable Release tagged(Listed entry, String name) throws RemoteException, InterruptedException {
+        if (!dialect().servesTagsInV1()) {
+            throw RemoteException.unusable("Nacos 3.2.0 and 3.2.1 have no call that shows a tagged text");
+        }
         String tag = name.substring(GrayRule.TAG_PREFIX.length());
         GrayRule rule = checked(() -> GrayRules.of(name, GrayRule.Kind.LABELS, GrayClient.TAG_LABEL + "=" + tag));
         ConfigKey key = entry.key();
@@ -151,7 +199,7 @@ record ReleaseApi(ConfigClient entries) {
             String text = server().text(Call.get(ConfigClient.V1)
                     .with(Map.of("dataId", key.dataId(), "group", key.group(), "tenant", entry.tenant(), "tag", tag))
                     .withHeaders(Map.of("X-Forwarded-For", "0.0.0.0")));
-            return new Release(rule, ConfigOperator.md5(text), text, "", "", 0);
+            return new Release(rule, ConfigOperator.md5(text), text, "", "", 0, NacosRules.priority(rule));
         } catch (RemoteException e) {
             if (e.status() != 404 || !e.reason().contains(ConfigAnswers.ABSENT)) {
                 throw e;
@@ -186,13 +234,16 @@ record ReleaseApi(ConfigClient entries) {
     void write(Listed place, Release release, @Nullable Release before) throws RemoteException, InterruptedException {
         GrayRule rule = release.rule();
         Call call = isNacos()
-                ? entries.about("POST", entries.path(), place)
+                ? entries.about("POST", NacosRules.isNamed(rule) ? ConfigClient.GRAY : entries.path(), place)
                 : entries.releaseChange(place.key(), rule, before == null ? null : before.md5());
         call = call.with("content", Objects.requireNonNull(release.text())).with("encryptedDataKey", release.dataKey());
         call = release.type().isEmpty() ? call : call.with("type", release.type());
         String tag = rule.tag();
         if (!isNacos()) {
             server().call(call);
+        } else if (NacosRules.isNamed(rule)) {
+            server().call(call.with(
+                    NacosRules.params(rule, release.replacing(before).priority())));
         } else if (tag == null) {
             server().call(call.withHeaders(Map.of("betaIps", rule.expression())));
         } else {
@@ -206,23 +257,31 @@ record ReleaseApi(ConfigClient entries) {
         String tag = before.rule().tag();
         if (!isNacos()) {
             server().call(entries.releaseStop(place.key(), name, before.md5()));
-        } else if (tag == null) {
+        } else if (before.rule().isBeta()) {
             server().call(aboutBeta("DELETE", place));
+        } else if (tag == null || dialect().hasNamedReleases()) {
+            server().call(aboutNamed("DELETE", place, name));
         } else {
-            server().call(entries.about("DELETE", entries.path(), place).with("tag", namesTags() ? name : tag));
+            // The version that brought them into the history also began to name a tag like a release.
+            server().call(entries.about("DELETE", entries.path(), place)
+                    .with("tag", dialect().hasReleasesInHistory() ? name : tag));
             awaitCache(place, name, "");
         }
     }
 
     private void awaitCache(Listed place, String name, String md5) throws RemoteException, InterruptedException {
         for (int reads = 0; reads < CACHE_READS_MAX; reads++) {
-            Release served = tagged(place, name);
+            Release served = read(place, name);
             if (md5.equals(served == null ? "" : served.md5())) {
                 return;
             }
             Workers.pause(CACHE_PAUSE);
         }
         throw RemoteException.unusable("Nacos has accepted the change, but does not serve it");
+    }
+
+    private Call aboutNamed(String method, Listed entry, String name) {
+        return entries.about(method, ConfigClient.GRAY, entry).with("grayName", name);
     }
 
     private Call aboutBeta(String method, Listed entry) {

@@ -8,8 +8,11 @@ import io.registry.server.core.persistent.ImportMark;
 import io.registry.server.remote.ConfigClient.Listed;
 import io.registry.server.remote.RemoteException;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +27,11 @@ final class Releases {
 
     static final String BETAS_UNKNOWN = "Nacos fails to say which entries have a beta release; make sure that none has";
 
+    /** A release on both sides; null where a side lacks it. */
+    private record Sides(
+            Item item, @Nullable Release wanted, @Nullable Release present) {}
+
+    private final Entries entries;
     private final ReleaseApi source;
     private final ReleaseApi target;
     private final Options options;
@@ -35,6 +43,7 @@ final class Releases {
     private final Map<ConfigKey, Set<String>> known = new HashMap<>();
 
     Releases(Entries entries, String namespace) throws RemoteException, InterruptedException {
+        this.entries = entries;
         this.source = new ReleaseApi(entries.source());
         this.target = new ReleaseApi(entries.target());
         this.options = entries.options();
@@ -65,33 +74,72 @@ final class Releases {
         Set<String> names = new TreeSet<>(known.getOrDefault(from.key(), Set.of()));
         if (source.isNacos()) {
             names.add(GrayRule.BETA);
-            pass.attempt(new Item(Item.Kind.LIST, "tagged texts of " + entry), () -> names.addAll(source.tags(from)));
+            pass.attempt(
+                    new Item(Item.Kind.LIST, "gray releases of " + entry),
+                    () -> names.addAll(source.namesInHistory(from)));
         }
+        List<Sides> all = new ArrayList<>();
         for (String name : names) {
             Item item = new Item(Item.Kind.RELEASE, entry + " " + name);
-            pass.attempt(item, () -> settle(pass, item, name, from, to));
+            pass.attempt(item, () -> read(pass, item, name, from, to).ifPresent(all::add));
+        }
+        for (Sides each : all) {
+            Optional<String> hidden = wouldHide(each, all);
+            if (hidden.isPresent()) {
+                pass.leave(
+                        each.item(),
+                        "a client that also matches " + hidden.get()
+                                + " gets that release at the source, but would get this one at the target; Nacos orders them by priority, and this server by kind and name");
+            } else {
+                pass.attempt(each.item(), () -> settle(pass, each, from, to));
+            }
         }
     }
 
-    private void settle(Pass pass, Item item, String name, Listed from, Listed to)
+    /** Returns nothing if the release cannot be copied, and then tells the pass why. */
+    private Optional<Sides> read(Pass pass, Item item, String name, Listed from, Listed to)
             throws IOException, InterruptedException {
         Release wanted;
         try {
             wanted = find(source, theirs, from, name);
         } catch (RemoteException e) {
             // A cluster of Nacos 2.5.1 with embedded storage answers every query for a beta with an error in a 200.
-            if (e.status() != 200) {
+            if (e.status() != 200 || !name.equals(GrayRule.BETA)) {
                 throw e;
             }
             pass.note(BETAS_UNKNOWN);
-            return;
+            return Optional.empty();
         }
-        String obstacle = wanted == null ? "" : obstacle(from.key(), wanted.rule());
+        String obstacle =
+                wanted == null ? "" : (source.isNacos() ? source : target).obstacle(from.key(), wanted.rule());
         if (!obstacle.isEmpty()) {
             pass.leave(item, obstacle);
-            return;
+            return Optional.empty();
         }
-        Release present = find(target, ours, to, name);
+        return Optional.of(new Sides(item, wanted, find(target, ours, to, name)));
+    }
+
+    /** Returns the name of a release whose text some clients would lose to this one, since the two sides order them differently. */
+    private Optional<String> wouldHide(Sides one, List<Sides> all) {
+        Release own = one.wanted();
+        for (Sides each : all) {
+            Release other = each.wanted();
+            if (own != null
+                    && other != null
+                    && !own.md5().equals(other.md5())
+                    && source.prefers(other, own)
+                    && target.prefers(own.replacing(one.present()), other.replacing(each.present()))
+                    && NacosRules.overlap(own.rule(), other.rule())) {
+                return Optional.of(other.rule().name());
+            }
+        }
+        return Optional.empty();
+    }
+
+    private void settle(Pass pass, Sides sides, Listed from, Listed to) throws IOException, InterruptedException {
+        Item item = sides.item();
+        Release wanted = sides.wanted();
+        Release present = sides.present();
         if (wanted != null) {
             pass.settle(
                     item,
@@ -115,20 +163,6 @@ final class Releases {
         return side.isNacos()
                 ? side.read(entry, name)
                 : listed.getOrDefault(entry.key(), Map.of()).get(name);
-    }
-
-    /** Returns why a release would not be the same on both sides, or the empty text. */
-    private String obstacle(ConfigKey key, GrayRule rule) {
-        if (!source.isNacos() && !target.isNacos()) {
-            return "";
-        }
-        if (rule.tag() != null) {
-            return key.dataId().startsWith("cipher-") ? "Nacos does not show the stored text of an encrypted tag" : "";
-        }
-        if (!rule.isBeta()) {
-            return "Nacos has only a beta and tags, so its clients get the base text there";
-        }
-        return rule.expression().contains("/") ? "a beta of Nacos matches single addresses, but no network" : "";
     }
 
     private Release withText(Listed from, Release listed) throws RemoteException, InterruptedException {
@@ -167,7 +201,7 @@ final class Releases {
     }
 
     private boolean sourceIsEmpty(String namespace) throws RemoteException, InterruptedException {
-        return theirs.isEmpty() && source.entries().list(namespace).isEmpty();
+        return theirs.isEmpty() && entries.isEmpty(source.entries(), namespace);
     }
 
     /** Returns whether the source has a new plain text that the target will still lack after this pass. */

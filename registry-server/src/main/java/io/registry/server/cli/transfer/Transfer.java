@@ -92,7 +92,7 @@ public final class Transfer implements AutoCloseable {
 
     private boolean hasNoEntries(Collection<String> ids) throws RemoteException, InterruptedException {
         for (String id : ids) {
-            if (!entries.target().list(id).isEmpty()) {
+            if (!entries.isEmpty(entries.target(), id)) {
                 return false;
             }
         }

@@ -11,6 +11,7 @@ import io.registry.server.cli.shell.Workers;
 import io.registry.server.core.model.account.Account;
 import io.registry.server.remote.Call;
 import io.registry.server.remote.Json;
+import io.registry.server.remote.NacosOwn;
 import io.registry.server.remote.RemoteException;
 import io.registry.server.remote.RemoteServer;
 import io.registry.server.remote.RemoteServer.Product;
@@ -70,6 +71,7 @@ record Users(Inventory source, RemoteServer target, Pass pass) {
         Map<String, String> theirs = new TreeMap<>();
         source.hashes()
                 .forEach((name, hash) -> theirs.put(nameAtTarget(name), isOfDirectory(name) ? NO_PASSWORD : hash));
+        theirs.keySet().removeIf(this::leavesOut);
         existing.addAll(theirs.keySet());
         Map<String, String> ours = new ServerInventory(target).hashes();
         if (theirs.containsValue(NO_PASSWORD)) {
@@ -129,6 +131,23 @@ record Users(Inventory source, RemoteServer target, Pass pass) {
         }
     }
 
+    private List<Map<String, String>> grants(String what, List<String> fields)
+            throws IOException, InterruptedException {
+        return source.grants(what, fields).stream()
+                .filter(row -> !leavesOut(row.getOrDefault("role", "")) && !leavesOut(row.getOrDefault("username", "")))
+                .toList();
+    }
+
+    /** Takes the name of a user or role, and notes if it is one that Nacos has made for itself. */
+    private boolean leavesOut(String name) {
+        boolean own = source.product() != Product.REGISTRY && NacosOwn.isAccount(name);
+        if (own) {
+            pass.note(
+                    "left out: the user and roles that Nacos makes for its AI registry, whose names begin with __nacos_");
+        }
+        return own;
+    }
+
     /** Nacos keeps the roles of a deleted user. At a server of this project, a user without a hash is an external one. */
     private boolean mayHaveOrphans() {
         return source.product() != Product.REGISTRY;
@@ -162,7 +181,7 @@ record Users(Inventory source, RemoteServer target, Pass pass) {
         List<String> fields = List.of("role", "username");
         Set<Map<String, String>> ours = new HashSet<>(new ServerInventory(target).grants("role", fields));
         Set<Map<String, String>> theirs = new HashSet<>();
-        for (Map<String, String> row : source.grants("role", fields)) {
+        for (Map<String, String> row : grants("role", fields)) {
             row.computeIfPresent("username", (field, name) -> nameAtTarget(name));
             theirs.add(row);
             if (existing.contains(row.getOrDefault("username", ""))) {
@@ -217,7 +236,7 @@ record Users(Inventory source, RemoteServer target, Pass pass) {
             throws IOException, InterruptedException {
         List<String> fields = List.of("role", "resource", "action");
         Set<Map<String, String>> ours = new HashSet<>(new ServerInventory(target).grants("permission", fields));
-        Set<Map<String, String>> theirs = new HashSet<>(source.grants("permission", fields));
+        Set<Map<String, String>> theirs = new HashSet<>(grants("permission", fields));
         Set<String> roles = new HashSet<>(given);
         target.call(Call.get("v3/auth/role/search")).forEach(role -> roles.add(role.asString("")));
         pass.each(Item.Kind.PERMISSION, theirs, Workers.THREADS, row -> {

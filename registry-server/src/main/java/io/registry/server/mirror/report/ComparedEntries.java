@@ -5,7 +5,8 @@ import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.persistent.ImportMark;
 import io.registry.server.core.persistent.PersistentState;
-import io.registry.server.remote.ConfigClient;
+import io.registry.server.remote.ConfigClient.Listed;
+import io.registry.server.remote.NacosOwn;
 import io.registry.server.remote.RemoteException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -84,7 +85,7 @@ final class ComparedEntries {
         }
     }
 
-    private static Remarks compare(String namespace, Map<ConfigKey, String> there, PersistentState state) {
+    private Remarks compare(String namespace, Map<ConfigKey, Listed> there, PersistentState state) {
         Map<ConfigKey, ConfigEntry> here = ConfigKey.within(namespace, state.configuration());
         Set<ConfigKey> keys = new TreeSet<>(there.keySet());
         keys.addAll(here.keySet());
@@ -93,15 +94,22 @@ final class ComparedEntries {
         for (ConfigKey key : keys) {
             ConfigEntry entry = here.get(key);
             String ours = entry == null ? null : entry.md5();
-            String theirs = there.get(key);
+            Listed row = there.get(key);
+            String theirs = row == null ? null : row.md5();
+            boolean ai = row != null ? row.isAi() : entry != null && NacosOwn.isAi(key, entry.tags());
+            // Nacos changes these by itself, or for clients that cannot move.
+            if (other.hasOwnData() && (ai || NacosOwn.isBookkeeping(key))) {
+                if (row != null && !NacosOwn.isBookkeeping(key)) {
+                    remarks.add(
+                            NacosOwn.isMcpServer(key) ? Remark.ENTRIES_MCP : Remark.ENTRIES_AI, ImportMark.name(key));
+                }
+                continue;
+            }
             if (!Objects.equals(ours, theirs)) {
                 remarks.add(difference(ours, theirs, ImportMark.md5(state, key)), ImportMark.name(key));
             }
             if (theirs != null && Dubbo.isForDiscovery(key.group(), key.dataId())) {
                 remarks.add(Remark.ENTRIES_PUBLISHED, ImportMark.name(key));
-            }
-            if (theirs != null && ConfigClient.isMcpServer(key)) {
-                remarks.add(Remark.ENTRIES_MCP, ImportMark.name(key));
             }
         }
         return remarks;

@@ -2,6 +2,7 @@ package io.registry.server.mirror.report;
 
 import io.registry.api.model.ServiceKey;
 import io.registry.client.server.ServerAddress;
+import io.registry.server.core.persistent.ImportMark;
 import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.core.query.Discovery;
 import io.registry.server.core.service.ServiceView;
@@ -9,6 +10,7 @@ import io.registry.server.mirror.report.ComparedService.Basis;
 import io.registry.server.mirror.sync.MirrorConfig;
 import io.registry.server.mirror.sync.MirrorStatus;
 import io.registry.server.mirror.sync.UsedNamespaces;
+import io.registry.server.remote.NacosOwn;
 import io.registry.server.remote.RemoteException;
 import java.io.IOException;
 import java.time.Duration;
@@ -145,6 +147,10 @@ final class Comparer {
                             .collect(Collectors.toSet()));
             there.sizes()
                     .forEach((key, size) -> listed.put(key, new Basis(here(key).revision(), size)));
+            List<ServiceKey> ai = other.hasOwnData()
+                    ? listed.keySet().stream().filter(NacosOwn::isAi).sorted().toList()
+                    : List.of();
+            ai.forEach(listed::remove);
             long listedMillis = wallMillis.getAsLong();
             Map<ServiceKey, List<MirrorStatus.Refusal>> refusals =
                     status.get().refusals().stream().collect(Collectors.groupingBy(MirrorStatus.Refusal::service));
@@ -158,6 +164,9 @@ final class Comparer {
             }
             services.endRound(unsettled(there, listedMillis));
             remarks.keySet().retainAll(listed.keySet());
+            ai.stream()
+                    .filter(key -> there.sizes().getOrDefault(key, 0) > 0)
+                    .forEach(key -> remarks.put(key, new Remarks().add(Remark.AI_ENDPOINTS, ImportMark.name(key, ""))));
             latest = new Comparison(
                     listedMillis,
                     null,

@@ -12,6 +12,7 @@ import io.registry.server.mirror.sync.MirrorConfig;
 import io.registry.server.remote.Catalog;
 import io.registry.server.remote.ConfigClient;
 import io.registry.server.remote.Endpoint;
+import io.registry.server.remote.NacosOwn;
 import io.registry.server.remote.RemoteException;
 import io.registry.server.remote.RemoteServer;
 import java.io.IOException;
@@ -123,7 +124,7 @@ final class OtherSide {
         if (!knowsAllNodes) {
             gaps.add(Remark.UNLISTED_NODES);
         }
-        if (config.namespaces().isEmpty() && first().product() == RemoteServer.Product.NACOS_3) {
+        if (config.namespaces().isEmpty() && !first().dialect().namesAllServices()) {
             gaps.add(Remark.UNCREATED_NAMESPACES);
         }
         return new Services(namespaces, Set.copyOf(nodes.keySet()), sizes, gaps);
@@ -170,13 +171,14 @@ final class OtherSide {
         return clients;
     }
 
-    /** Returns the MD5 of each text. One node is enough, since they share a database. */
-    Map<ConfigKey, String> entries(String namespace) throws RemoteException, InterruptedException {
-        Map<ConfigKey, String> entries = new HashMap<>();
-        new ConfigClient(first(), ENTRIES_PER_PAGE)
-                .list(namespace)
-                .forEach(row -> entries.putIfAbsent(row.key(), row.md5()));
-        return entries;
+    /** Returns whether some of its entries and services are {@link NacosOwn}. A round must have begun. */
+    boolean hasOwnData() {
+        return first().product() == RemoteServer.Product.NACOS_3;
+    }
+
+    /** One node is enough, since they share a database. */
+    Map<ConfigKey, ConfigClient.Listed> entries(String namespace) throws RemoteException, InterruptedException {
+        return new ConfigClient(first(), ENTRIES_PER_PAGE).index(namespace);
     }
 
     private Catalog open(ServerAddress address) throws IOException, InterruptedException {

@@ -19,6 +19,14 @@ enum Remark {
             Effect.WARNS,
             Effect.WARNS,
             "Versions of MCP servers there: %d. This server does not serve them, so their clients cannot move."),
+    ENTRIES_AI(
+            Effect.WARNS,
+            Effect.WARNS,
+            "Other entries of Nacos's AI registry, which are not compared: %d. Keep Nacos for their clients."),
+    AI_ENDPOINTS(
+            Effect.WARNS,
+            Effect.WARNS,
+            "Services with endpoints of MCP servers or agents there, which are not compared: %d."),
     ENTRIES_CHANGED_HERE(
             Effect.WARNS,
             Effect.NONE,

@@ -6,15 +6,19 @@ import io.registry.api.error.RegistryException;
 import io.registry.api.model.ServiceKey;
 import io.registry.client.runtime.Network;
 import io.registry.client.runtime.Outcome;
+import io.registry.server.remote.Dialect;
+import io.registry.server.remote.Json;
 import io.registry.server.remote.Reasons;
 import io.registry.server.remote.RemoteException;
 import io.registry.server.remote.ServiceLists;
 import java.net.HttpURLConnection;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -22,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
 
 /**
  * Reads which services the other side has, since no push tells of a new one. Nacos 2 and this project name them in one
@@ -39,6 +44,9 @@ final class ServicePoller {
 
     /** No registry accepts a longer group and name. */
     private static final int NAME_MAX = Names.GROUP_MAX + Names.SERVICE_MAX;
+
+    /** A state is parsed as a whole, and has about 1 KB. */
+    private static final int STATE_BYTES_MAX = 64 << 10;
 
     private static final String NAMES = "/v1/ns/service/names";
     private static final String NAMESPACES = "/v3/admin/core/namespace/list";
@@ -58,7 +66,6 @@ final class ServicePoller {
         RegistryException failure;
 
         private final Map<String, Decoded> decoded = new HashMap<>();
-        private boolean unknownCall;
         private int count;
 
         private void add(String namespace, Set<ServiceKey> keys) {
@@ -100,7 +107,9 @@ final class ServicePoller {
     private final Login login;
     private final List<String> configured;
     private final UsedNamespaces usedHere;
-    private boolean v3;
+
+    /** Null while it is to be asked for. */
+    private @Nullable Dialect dialect;
 
     /** The responses of the last round, by the namespace that was asked for. Most rounds get the same again. */
     private Map<String, Decoded> last = Map.of();
@@ -117,25 +126,49 @@ final class ServicePoller {
      * @param inUse the namespaces that are mirrored now
      */
     CompletableFuture<Result> read(Set<String> inUse) {
-        return round(inUse).thenCompose(result -> {
-            if (!result.unknownCall || !result.services.isEmpty()) {
-                return CompletableFuture.completedFuture(result);
-            }
-            v3 = !v3;
-            return round(inUse);
-        });
+        CompletableFuture<Dialect> known =
+                dialect == null ? ask(Dialect.STATES.iterator()) : CompletableFuture.completedFuture(dialect);
+        return known.thenCompose(spoken -> round(inUse, !spoken.namesAllServices())
+                .thenApply(result -> {
+                    // The other side may have been upgraded or replaced.
+                    dialect = result.failure == null ? spoken : null;
+                    return result;
+                }));
     }
 
-    private CompletableFuture<Result> round(Set<String> inUse) {
+    /** Never fails: if the other side is away, the round that follows says so. */
+    private CompletableFuture<Dialect> ask(Iterator<String> states) {
+        if (!states.hasNext()) {
+            return CompletableFuture.completedFuture(Dialect.UNSTATED);
+        }
+        String state = states.next();
+        return login.get("/" + state, Map.of())
+                .handle((answer, failure) -> failure == null ? stated(state, answer) : Optional.of(Dialect.UNSTATED))
+                .thenCompose(
+                        stated -> stated.map(CompletableFuture::completedFuture).orElseGet(() -> ask(states)));
+    }
+
+    private static Optional<Dialect> stated(String state, Network.HttpAnswer answer) {
+        try {
+            return answer.succeeded() && answer.body().length <= STATE_BYTES_MAX
+                    ? Optional.of(Dialect.of(state, Json.parse(answer.body()), "the other side"))
+                    : Optional.empty();
+        } catch (RemoteException | JacksonException e) {
+            return Optional.empty();
+        }
+    }
+
+    private CompletableFuture<Result> round(Set<String> inUse, boolean v3) {
         Result result = new Result();
         Set<String> namespaces = new TreeSet<>(configured.isEmpty() ? inUse : configured);
         CompletableFuture<Boolean> done;
         if (!configured.isEmpty()) {
-            done = each(namespaces, result);
+            done = each(namespaces, v3, result);
         } else if (v3) {
             done = get(NAMESPACES, Map.of(), result, body -> namespaces.addAll(ServiceLists.ofNamespaces(body)))
-                    .thenCompose(more ->
-                            more ? each(withUsedHere(namespaces), result) : CompletableFuture.completedFuture(false));
+                    .thenCompose(more -> more
+                            ? each(withUsedHere(namespaces), v3, result)
+                            : CompletableFuture.completedFuture(false));
         } else {
             done = get(NAMES, Map.of(), result, body -> {
                 Map<String, Set<ServiceKey>> all = new TreeMap<>(decode("", body, result, ServiceLists::ofNames));
@@ -157,16 +190,17 @@ final class ServicePoller {
         return all;
     }
 
-    private CompletableFuture<Boolean> each(Set<String> namespaces, Result result) {
+    private CompletableFuture<Boolean> each(Set<String> namespaces, boolean v3, Result result) {
         CompletableFuture<Boolean> done = CompletableFuture.completedFuture(true);
         // One beyond the limit, which reports it.
         for (String namespace : namespaces.stream().limit(NAMESPACES_MAX + 1).toList()) {
-            done = done.thenCompose(more -> more ? one(namespace, result) : CompletableFuture.completedFuture(false));
+            done = done.thenCompose(
+                    more -> more ? one(namespace, v3, result) : CompletableFuture.completedFuture(false));
         }
         return done;
     }
 
-    private CompletableFuture<Boolean> one(String namespace, Result result) {
+    private CompletableFuture<Boolean> one(String namespace, boolean v3, Result result) {
         Map<String, String> query = v3
                 ? Map.of("namespaceId", namespace, "pageNo", "1", "pageSize", Integer.toString(SERVICES_MAX))
                 : Map.of("namespaceId", namespace);
@@ -204,8 +238,6 @@ final class ServicePoller {
             }
             if (!answer.succeeded()) {
                 result.failure = refusal(path, answer);
-                result.unknownCall |= answer.status() == HttpURLConnection.HTTP_GONE
-                        || answer.status() == HttpURLConnection.HTTP_NOT_FOUND;
                 return true;
             }
             try {
