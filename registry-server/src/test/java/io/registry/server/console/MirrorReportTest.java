@@ -577,6 +577,11 @@ class MirrorReportTest {
         besideNacos(StandIn.Version.V3);
     }
 
+    @Test
+    void reportFollowsAMoveFromNacos33WithoutLogin() {
+        besideNacos(StandIn.Version.V3_3);
+    }
+
     private static void besideNacos(StandIn.Version version) {
         try (Nacos nacos = Nacos.open(version, 1, Duration.ofMillis(20));
                 TestServer server = TestServer.start(nacos.mirrorOptions(1, QUICK));

@@ -25,6 +25,7 @@ public final class Application implements AutoCloseable {
     private final Map<String, List<List<String>>> lists = new ConcurrentHashMap<>();
 
     private String namespace = "public";
+    private String group = "DEFAULT_GROUP";
 
     private Application(SdkConnection connection, String token) {
         this.connection = connection;
@@ -53,6 +54,12 @@ public final class Application implements AutoCloseable {
     /** Leaves the default namespace. */
     public Application in(String other) {
         namespace = other;
+        return this;
+    }
+
+    /** Leaves the default group. */
+    public Application inGroup(String other) {
+        group = other;
         return this;
     }
 
@@ -138,7 +145,7 @@ public final class Application implements AutoCloseable {
         return Node.JSON
                 .createObjectNode()
                 .put("namespace", namespace)
-                .put("groupName", "DEFAULT_GROUP")
+                .put("groupName", group)
                 .put("serviceName", service);
     }
 

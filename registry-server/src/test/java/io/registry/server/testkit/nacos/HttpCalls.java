@@ -2,6 +2,7 @@ package io.registry.server.testkit.nacos;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import java.io.IOException;
@@ -14,14 +15,16 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The HTTP port of a node: its version, the lists of namespaces, services, instances, subscribers and connections, and the threshold. Lists have one page, and that of entries is empty. */
+/** The HTTP port of a node: its version, the lists of namespaces, services, instances, subscribers and connections, and the threshold. Lists have one page. Only 3.3 has a {@link Configuration}; before it, the list of entries is empty. */
 final class HttpCalls implements HttpHandler {
 
     private final StandIn.Version version;
     private final Node node;
     private final Publications publications;
+    private final Configuration configuration;
 
-    HttpCalls(StandIn.Version version, Node node, Publications publications) {
+    HttpCalls(StandIn.Version version, Node node, Publications publications, Configuration configuration) {
+        this.configuration = configuration;
         this.version = version;
         this.node = node;
         this.publications = publications;
@@ -32,17 +35,57 @@ final class HttpCalls implements HttpHandler {
         try (exchange) {
             String path = exchange.getRequestURI().getPath().replaceFirst("^/nacos", "");
             node.accessLog.add(exchange.getRequestURI().toString());
-            String call = exchange.getRequestMethod() + " " + path;
-            Map<String, String> query = query(exchange);
-            Object answer = version == StandIn.Version.V2 ? answerV2(call, query) : answerV3(call, query);
-            int unserved = version == StandIn.Version.V3 && path.matches("/v[12]/.*") ? 410 : 404;
-            byte[] body =
-                    Node.JSON.writeValueAsBytes(answer == null ? Map.of("status", unserved, "path", path) : answer);
+            Answer answer = answer(path, exchange);
+            byte[] body = Node.JSON.writeValueAsBytes(answer.body());
             exchange.getResponseHeaders().set("Content-Type", "application/json");
-            int served = node.status(path);
-            exchange.sendResponseHeaders(answer == null ? unserved : served, body.length);
+            // On an open connection, this server's two packets would wait for a delayed ACK.
+            exchange.getResponseHeaders().set("Connection", "close");
+            exchange.sendResponseHeaders(answer.status() == 200 ? node.status(path) : answer.status(), body.length);
             exchange.getResponseBody().write(body);
         }
+    }
+
+    private Answer answer(String path, HttpExchange exchange) throws IOException {
+        String call = exchange.getRequestMethod() + " " + path;
+        Map<String, String> query = query(exchange);
+        if (version == StandIn.Version.V2) {
+            Object body = answerV2(call, query);
+            return body == null ? unserved(path) : new Answer(200, body);
+        }
+        Answer answer = version == StandIn.Version.V3_3 ? answerV33(call, query, exchange.getRequestHeaders()) : null;
+        answer = answer == null ? answerV3(call, query) : answer;
+        return answer == null ? unserved(path) : answer;
+    }
+
+    private Answer unserved(String path) {
+        int status = switch (version) {
+            case V2 -> 404;
+            case V3 -> path.matches("/v[12]/.*") ? 410 : 404;
+            case V3_3 -> path.startsWith("/v1/ns/") ? 501 : 404;
+        };
+        return new Answer(status, Map.of("status", status, "path", "/nacos" + path));
+    }
+
+    /** Returns null where it answers as 3.0 does. */
+    private @Nullable Answer answerV33(String call, Map<String, String> query, Headers headers) {
+        if (call.equals("GET /v3/admin/core/state")) {
+            return Answer.of(Map.of("version", "3.3.2"));
+        }
+        if (call.matches("POST /(v3/auth/user|v1/auth|v1/auth/users)/login")) {
+            return new Answer(200, Map.of("accessToken", node.token(), "tokenTtl", 18_000));
+        }
+        boolean loggedIn = ("Bearer " + node.token()).equals(headers.getFirst("Authorization"))
+                || node.token().equals(query.get("accessToken"));
+        if (node.needsLogin && !loggedIn && call.contains(" /v3/")) {
+            return Answer.refusal(403, 10_001);
+        }
+        return switch (call) {
+            case "GET /v3/auth/user/list" -> Answer.page(List.of(Map.of("username", "nacos", "password", "a hash")));
+            case "GET /v3/auth/role/list" -> Answer.page(List.of(Map.of("role", "ROLE_ADMIN", "username", "nacos")));
+            case "GET /v3/auth/permission/list" -> Answer.page(List.of());
+            case "GET /v3/admin/core/cluster/node/list" -> Answer.of(List.of(Map.of("state", "UP")));
+            default -> configuration.answer(call, query, headers);
+        };
     }
 
     private @Nullable Object answerV2(String call, Map<String, String> query) {
@@ -88,15 +131,15 @@ final class HttpCalls implements HttpHandler {
         };
     }
 
-    private @Nullable Object answerV3(String call, Map<String, String> query) {
+    private @Nullable Answer answerV3(String call, Map<String, String> query) {
         Service service = service(query);
         return switch (call) {
-            case "GET /v3/admin/core/state" -> result(Map.of("version", "3.0.3", "auth_enabled", "false"));
-            case "GET /v3/admin/core/namespace/list" -> result(namespaces("public"));
-            case "GET /v3/admin/core/loader/current" -> result(connections());
-            case "GET /v3/admin/ns/service/list" -> page(services(service.namespace()));
+            case "GET /v3/admin/core/state" -> Answer.of(Map.of("version", "3.0.3", "auth_enabled", "false"));
+            case "GET /v3/admin/core/namespace/list" -> Answer.of(namespaces("public"));
+            case "GET /v3/admin/core/loader/current" -> Answer.of(connections());
+            case "GET /v3/admin/ns/service/list" -> Answer.page(services(service.namespace()));
             case "GET /v3/admin/ns/service" ->
-                result(Map.of(
+                Answer.of(Map.of(
                         "serviceName",
                         service.name(),
                         "groupName",
@@ -107,10 +150,10 @@ final class HttpCalls implements HttpHandler {
                         clusters(service).keySet().stream()
                                 .collect(Collectors.toMap(name -> name, name -> Map.of("clusterName", name)))));
             case "GET /v3/admin/ns/instance/list" ->
-                result(clusters(service).getOrDefault(query.get("clusterName"), List.of()));
-            case "GET /v3/admin/ns/service/subscribers" -> page(subscribers(service, service.name(), "appName"));
-            case "GET /v3/admin/cs/config/list" -> page(List.of());
-            case "PUT /v3/admin/ns/service" -> result(threshold(service, query));
+                Answer.of(clusters(service).getOrDefault(query.get("clusterName"), List.of()));
+            case "GET /v3/admin/ns/service/subscribers" -> Answer.page(subscribers(service, service.name(), "appName"));
+            case "GET /v3/admin/cs/config/list" -> Answer.page(List.of());
+            case "PUT /v3/admin/ns/service" -> Answer.of(threshold(service, query));
             default -> null;
         };
     }
@@ -172,17 +215,9 @@ final class HttpCalls implements HttpHandler {
                 .toList();
     }
 
-    private static Map<String, Object> page(List<?> items) {
-        return result(Map.of("totalCount", items.size(), "pageNumber", 1, "pagesAvailable", 1, "pageItems", items));
-    }
-
     private String threshold(Service service, Map<String, String> query) {
         publications.threshold(service, Double.parseDouble(query.getOrDefault("protectThreshold", "0")));
         return "ok";
-    }
-
-    private static Map<String, Object> result(Object data) {
-        return Map.of("code", 0, "message", "success", "data", data);
     }
 
     private static Service service(Map<String, String> query) {
@@ -191,10 +226,11 @@ final class HttpCalls implements HttpHandler {
         return new Service(query.getOrDefault("namespaceId", ""), group, name[name.length - 1]);
     }
 
-    private static Map<String, String> query(HttpExchange exchange) {
+    /** Includes the fields of a form. */
+    private static Map<String, String> query(HttpExchange exchange) throws IOException {
         Map<String, String> query = new HashMap<>();
-        for (String pair :
-                Objects.toString(exchange.getRequestURI().getRawQuery(), "").split("&", -1)) {
+        String form = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
+        for (String pair : (Objects.toString(exchange.getRequestURI().getRawQuery(), "") + "&" + form).split("&", -1)) {
             String[] parts = pair.split("=", 2);
             query.put(parts[0], parts.length == 2 ? URLDecoder.decode(parts[1], UTF_8) : "");
         }

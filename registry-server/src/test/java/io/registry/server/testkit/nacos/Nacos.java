@@ -27,13 +27,15 @@ public final class Nacos implements AutoCloseable {
     private final @Nullable StandIn standIn;
     private final List<Integer> ports;
     private final List<CutProxy> link;
+    private final String password;
     private final String token;
 
-    private Nacos(@Nullable StandIn standIn, List<Integer> ports) {
+    private Nacos(@Nullable StandIn standIn, List<Integer> ports, String password) {
+        this.password = password;
         this.standIn = standIn;
         this.ports = ports;
         this.link = ports.stream().map(CutProxy::to).toList();
-        this.token = PASSWORD.isEmpty() ? "" : logIn();
+        this.token = password.isEmpty() ? "" : logIn();
     }
 
     /** Returns the real Nacos if one is named, else starts a stand-in with these arguments. */
@@ -43,10 +45,33 @@ public final class Nacos implements AutoCloseable {
                     null,
                     Stream.of(REAL.split(",", -1))
                             .map(address -> URI.create("http://" + address).getPort())
-                            .toList());
+                            .toList(),
+                    PASSWORD);
         }
         StandIn standIn = StandIn.start(version, size, gather);
-        return new Nacos(standIn, standIn.ports());
+        return new Nacos(standIn, standIn.ports(), PASSWORD);
+    }
+
+    /** Like {@link #open}, but the stand-in is one node of 3.3 that needs a login, as Nacos does by default. */
+    public static Nacos withLogin() {
+        Duration gather = Duration.ofMillis(20);
+        if (!REAL.isEmpty()) {
+            return open(StandIn.Version.V3_3, 1, gather);
+        }
+        StandIn standIn = StandIn.start(StandIn.Version.V3_3, 1, gather);
+        standIn.requireLogin();
+        return new Nacos(standIn, standIn.ports(), "at-the-stand-in");
+    }
+
+    /** Returns that of the user {@code nacos}; empty without a login. */
+    public String password() {
+        return password;
+    }
+
+    /** Calls the first node as its administrator. */
+    public Http http() {
+        Http http = Http.at("http://127.0.0.1:" + ports.get(0) + "/nacos");
+        return token.isEmpty() ? http : http.bearer(token);
     }
 
     public boolean isReal() {
@@ -77,9 +102,9 @@ public final class Nacos implements AutoCloseable {
     /** Returns the options of a server that mirrors the first nodes over the link, followed by further ones. */
     public String[] mirrorOptions(int nodes, String... more) {
         String servers = link.stream().limit(nodes).map(CutProxy::address).collect(Collectors.joining(","));
-        Stream<String> login = PASSWORD.isEmpty()
+        Stream<String> login = password.isEmpty()
                 ? Stream.of()
-                : Stream.of("--registry.mirror.username=nacos", "--registry.mirror.password=" + PASSWORD);
+                : Stream.of("--registry.mirror.username=nacos", "--registry.mirror.password=" + password);
         return Stream.of(Stream.of("--registry.mirror.servers=" + servers), login, Stream.of(more))
                 .flatMap(options -> options)
                 .toArray(String[]::new);
@@ -95,7 +120,7 @@ public final class Nacos implements AutoCloseable {
         String query =
                 "?serviceName=" + service + "&protectThreshold=" + threshold + "&ephemeral=true&accessToken=" + token;
         Response response = send("PUT", "/v1/ns/service" + query);
-        if (response.statusCode() == 410) {
+        if (response.statusCode() != 200) {
             response = send("PUT", "/v3/admin/ns/service" + query);
         }
         var unused = success(response);
@@ -103,7 +128,7 @@ public final class Nacos implements AutoCloseable {
 
     private String logIn() {
         return Node.JSON
-                .readTree(success(send("POST", "/v1/auth/login?username=nacos&password=" + PASSWORD)))
+                .readTree(success(send("POST", "/v1/auth/login?username=nacos&password=" + password)))
                 .required("accessToken")
                 .asString();
     }

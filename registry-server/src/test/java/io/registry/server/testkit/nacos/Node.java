@@ -29,9 +29,13 @@ final class Node {
     /** The URL of each HTTP call. */
     final Set<String> accessLog = new HashSet<>();
 
+    /** Whether the HTTP calls of 3.3 need a token. */
+    boolean needsLogin;
+
     private final int port = Ports.free();
     private final StandIn.Version version;
     private final Publications publications;
+    private final Configuration configuration;
     private final ScheduledExecutorService loop;
     private final Duration gather;
     private final Map<SocketAddress, Client> clients = new HashMap<>();
@@ -44,9 +48,15 @@ final class Node {
     private int expiries;
     private long lastRefTime;
 
-    Node(StandIn.Version version, Publications publications, ScheduledExecutorService loop, Duration gather) {
+    Node(
+            StandIn.Version version,
+            Publications publications,
+            Configuration configuration,
+            ScheduledExecutorService loop,
+            Duration gather) {
         this.version = version;
         this.publications = publications;
+        this.configuration = configuration;
         this.loop = loop;
         this.gather = gather;
     }
@@ -60,7 +70,7 @@ final class Node {
         pushed.clear();
         try {
             HttpServer http = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 0);
-            http.createContext("/", new HttpCalls(version, this, publications));
+            http.createContext("/", new HttpCalls(version, this, publications, configuration));
             http.setExecutor(loop);
             http.start();
             Server grpc = NettyServerBuilder.forAddress(

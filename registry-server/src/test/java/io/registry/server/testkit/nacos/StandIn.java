@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Stands in for a Nacos cluster without login, for ephemeral instances over gRPC.
+ * Stands in for a Nacos cluster, for ephemeral instances over gRPC. As 3.3 it also has a {@link Configuration}.
  *
  * <ul>
  *   <li>Changes are gathered before they are pushed, and queries lag by the same time. An unchanged batch is pushed again.
@@ -33,7 +33,9 @@ public final class StandIn implements AutoCloseable {
     /** Decides which HTTP calls are served. */
     public enum Version {
         V2,
-        V3
+        V3,
+        /** {@link RecordedAnswersTest} holds it to the real one. */
+        V3_3
     }
 
     private final ScheduledExecutorService loop = Executors.newSingleThreadScheduledExecutor();
@@ -46,8 +48,9 @@ public final class StandIn implements AutoCloseable {
     public static StandIn start(Version version, int size, Duration gather) {
         StandIn nacos = new StandIn();
         nacos.run(() -> {
+            Configuration configuration = new Configuration();
             for (int i = 0; i < size; i++) {
-                Node node = new Node(version, nacos.publications, nacos.loop, gather);
+                Node node = new Node(version, nacos.publications, configuration, nacos.loop, gather);
                 nacos.nodes.add(node);
                 node.open(Integer.MAX_VALUE);
             }
@@ -83,6 +86,11 @@ public final class StandIn implements AutoCloseable {
     /** Answers the HTTP calls whose path contains a text with this status from now on. */
     public void answer(String partOfPath, int status) {
         run(() -> nodes.forEach(node -> node.answer(partOfPath, status)));
+    }
+
+    /** Lets 3.3 deny the HTTP calls that carry no token. Any login succeeds. */
+    public void requireLogin() {
+        run(() -> nodes.forEach(node -> node.needsLogin = true));
     }
 
     /** Refuses over gRPC the tokens issued so far. Any login succeeds, and a request needs no token. */
