@@ -1,12 +1,11 @@
 package io.registry.server.settings;
 
 import com.google.common.hash.Hashing;
-import io.registry.api.text.TypedText;
 import io.registry.server.auth.KnownSecrets;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -14,27 +13,12 @@ import java.util.stream.Stream;
 /** The part of {@link NacosVariables} that decides who must log in, and with which keys. */
 final class NacosAccess {
 
-    private static final String ENABLE = "NACOS_AUTH_ENABLE";
-    private static final String TOKEN = "NACOS_AUTH_TOKEN";
-    private static final String IDENTITY_KEY = "NACOS_AUTH_IDENTITY_KEY";
-    private static final String IDENTITY_VALUE = "NACOS_AUTH_IDENTITY_VALUE";
-    private static final String LIFE = "NACOS_AUTH_TOKEN_EXPIRE_SECONDS";
+    private static final String ENABLE = NacosName.CLIENT_LOGIN.variable();
+    private static final String TOKEN = NacosName.TOKEN.variable();
+    private static final String IDENTITY_KEY = NacosName.IDENTITY_KEY.variable();
+    private static final String IDENTITY_VALUE = NacosName.IDENTITY_VALUE.variable();
     private static final String SYSTEM_TYPE = NacosLoginSources.TYPE;
     private static final String REQUIRED = "required";
-    private static final String ADMIN = "NACOS_AUTH_ADMIN_ENABLE";
-    private static final String CONSOLE = "NACOS_AUTH_CONSOLE_ENABLE";
-
-    /**
-     * The image of Nacos 3 does not start without the first three, and only it reads the others. Without any of them,
-     * the deployment was made for Nacos 1 or 2, where nobody logs in by default.
-     */
-    private static final List<String> OF_NACOS_3 = List.of(
-            TOKEN,
-            IDENTITY_KEY,
-            IDENTITY_VALUE,
-            "NACOS_CONSOLE_PORT",
-            "NACOS_CONSOLE_CONTEXTPATH",
-            "NACOS_DEPLOYMENT_TYPE");
 
     /** What a variable or property says about a login. */
     private record Switch(boolean on, String origin) {}
@@ -44,22 +28,23 @@ final class NacosAccess {
 
     private final Translation nacos;
     private final NacosProperties properties;
+    private final boolean inImage;
 
-    NacosAccess(Translation nacos, NacosProperties properties) {
+    NacosAccess(Translation nacos, NacosProperties properties, boolean inImage) {
         this.nacos = nacos;
         this.properties = properties;
+        this.inImage = inImage;
     }
 
     void translate(boolean cluster) {
         mode();
-        if (nacos.has(TOKEN) && nacos.value(AccessSettings.KEYS).isEmpty()) {
-            nacos.set(AccessSettings.KEYS, token(), TOKEN);
+        if (nacos.has(TOKEN) && nacos.value(AccessSettings.KEYS).isEmpty() && isOwnToken()) {
+            nacos.set(AccessSettings.KEYS, nacos.take(TOKEN), TOKEN);
         }
-        if (nacos.has(LIFE) && !nacos.isOurs(AccessSettings.SESSION_LIFE)) {
-            if (!nacos.take(LIFE).matches("\\d+")) {
-                throw nacos.refusal(LIFE, "a number of seconds");
-            }
-            nacos.set(AccessSettings.SESSION_LIFE, nacos.take(LIFE) + "s", LIFE);
+        if (!nacos.isOurs(AccessSettings.SESSION_LIFE)) {
+            properties
+                    .take(NacosName.LOGIN_LIFE)
+                    .ifPresent(life -> nacos.offerSeconds(AccessSettings.SESSION_LIFE, life));
         }
         if (nacos.value(ClusterSettings.SECRET).isEmpty()) {
             secret(cluster);
@@ -74,15 +59,11 @@ final class NacosAccess {
             refuseConflict(ours.get());
             return;
         }
-        Optional<Switch> clients = login(ENABLE, "nacos.core.auth.enabled");
-        List<Optional<Switch>> ofOperators = List.of(
-                login(ADMIN, "nacos.core.auth.admin.enabled"), login(CONSOLE, "nacos.core.auth.console.enabled"));
-        Optional<String> signOf3 = Stream.concat(
-                        ofOperators.stream().flatMap(Optional::stream).map(Switch::origin),
-                        OF_NACOS_3.stream().filter(nacos::has))
-                .findFirst();
+        Optional<Switch> clients = login(NacosName.CLIENT_LOGIN);
+        List<Optional<Switch>> ofOperators = List.of(login(NacosName.ADMIN_LOGIN), login(NacosName.CONSOLE_LOGIN));
+        Optional<String> signOf3 = properties.signOf3();
         if (clients.isEmpty() && signOf3.isPresent()) {
-            throw new StartupException(ENABLE + ": not set, and " + signOf3.get()
+            nacos.refuse(ENABLE + ": not set, and " + signOf3.get()
                     + " may be meant for Nacos 3, where clients log in by default from 3.3 on (expected: true, or false"
                     + " if anybody may register instances, and read and change configuration)");
         }
@@ -104,10 +85,13 @@ final class NacosAccess {
 
     private void refuseConflict(String setting) {
         String mode = nacos.value(setting);
-        for (String variable :
-                setting.equals(AccessSettings.MODE) ? List.of(ENABLE, ADMIN, CONSOLE) : List.of(ENABLE)) {
-            if (variable(variable).anyMatch(Switch::on) && mode.matches("(?i)open|report")) {
-                throw nacos.refusal(variable, "not set, since " + setting + "=" + mode + " needs no login");
+        List<NacosName> logins = setting.equals(AccessSettings.MODE)
+                ? List.of(NacosName.CLIENT_LOGIN, NacosName.ADMIN_LOGIN, NacosName.CONSOLE_LOGIN)
+                : List.of(NacosName.CLIENT_LOGIN);
+        for (NacosName login : logins) {
+            Translation.Value variable = new Translation.Value(nacos.peek(login.variable()), login.variable());
+            if (!variable.text().isEmpty() && nacos.isOn(variable) && mode.matches("(?i)open|report")) {
+                nacos.refuse(variable, "not set, since " + setting + "=" + mode + " needs no login");
             }
         }
     }
@@ -116,52 +100,48 @@ final class NacosAccess {
         if (nacos.peek(SYSTEM_TYPE).matches("(?i)|nacos")) {
             nacos.take(SYSTEM_TYPE);
         } else if (loginsCount && !nacos.used().contains(SYSTEM_TYPE)) {
-            throw nacos.refusal(
+            nacos.refuse(
                     SYSTEM_TYPE,
                     "nacos, ldap with nacos.core.auth.ldap.url, basedc and any userDn with its password,"
                             + " or oidc with nacos.plugin.auth.oidc.issuer-uri and client-id");
         }
     }
 
-    /** Where the sources disagree, the one that demands a login counts. */
-    private Optional<Switch> login(String variable, String property) {
-        List<Switch> given = Stream.concat(
-                        variable(variable), properties.all(property).map(NacosAccess::parse))
-                .toList();
-        given.forEach(each -> nacos.take(each.origin()));
-        return given.stream().max(Comparator.comparing(Switch::on));
+    /**
+     * Nacos's image passes the variable as an option, which overrides its files. Where other sources disagree, the one
+     * that demands a login counts.
+     */
+    private Optional<Switch> login(NacosName name) {
+        List<Translation.Value> given = properties.all(name).toList();
+        List<Switch> switches = new ArrayList<>();
+        for (Translation.Value value : given) {
+            if (!(inImage && given.get(0).origin().equals(name.variable()) && NacosProperties.isFiled(value))) {
+                switches.add(new Switch(nacos.isOn(nacos.take(value)), value.origin()));
+            } else if (!value.text().equalsIgnoreCase(given.get(0).text())) {
+                properties.overridden(value, given.get(0));
+            }
+        }
+        return switches.stream().max(Comparator.comparing(Switch::on));
     }
 
-    private Stream<Switch> variable(String name) {
-        return nacos.has(name) ? Stream.of(parse(new Translation.Value(nacos.peek(name), name))) : Stream.empty();
-    }
-
-    /** Takes the spellings that Spring takes in Nacos. */
-    private static Switch parse(Translation.Value value) {
-        return switch (TypedText.unquoted(value.text()).toLowerCase(Locale.ROOT)) {
-            case "true", "on", "yes", "1" -> new Switch(true, value.origin());
-            case "false", "off", "no", "0" -> new Switch(false, value.origin());
-            default ->
-                throw new StartupException(
-                        value.origin() + ": " + Settings.shown(value.text()) + " (expected: true or false)");
-        };
-    }
-
-    private String token() {
+    /** Refuses a token that is public. */
+    private boolean isOwnToken() {
         String token = nacos.take(TOKEN);
         // The default of its chart.
-        if (token.equals("nil") || KnownSecrets.hasPublishedKey(token)) {
-            throw publicValue(TOKEN, "sign a login");
+        boolean published = token.equals("nil") || KnownSecrets.hasPublishedKey(token);
+        if (published) {
+            refusePublic(TOKEN, "sign a login");
         }
-        return token;
+        return !published;
     }
 
     private void secret(boolean cluster) {
         String identity = nacos.peek(IDENTITY_VALUE);
-        if (PUBLIC_IDENTITIES.contains(identity) || identity.startsWith("${")) {
-            if (cluster && token().length() < ClusterSettings.SECRET_LENGTH_MIN) {
-                throw publicValue(IDENTITY_VALUE, "pose as a member");
-            }
+        String token = nacos.peek(TOKEN);
+        // A token that replaces a public one will be long enough.
+        boolean tokenCounts = cluster && isOwnToken();
+        boolean publicIdentity = PUBLIC_IDENTITIES.contains(identity) || identity.startsWith("${");
+        if (publicIdentity) {
             nacos.warn(IDENTITY_VALUE + ": a public example of Nacos, "
                     + (cluster
                             ? "so only " + TOKEN + " keeps strangers out of the cluster"
@@ -173,14 +153,20 @@ final class NacosAccess {
         if (!cluster) {
             return;
         }
-        String token = token();
-        if (token.length() + identity.length() < ClusterSettings.SECRET_LENGTH_MIN) {
-            throw new StartupException(TOKEN + ", " + IDENTITY_VALUE + ": not set, or too short (expected: these, or"
-                    + " REGISTRY_CLUSTER_SECRET, with at least " + ClusterSettings.SECRET_LENGTH_MIN
-                    + " characters and the same on every member; members must prove that they belong to the cluster)");
+        if (tokenCounts && publicIdentity && token.length() < ClusterSettings.SECRET_LENGTH_MIN) {
+            refusePublic(IDENTITY_VALUE, "pose as a member");
+        } else {
+            nacos.attempt(() -> Settings.refuseKnown(IDENTITY_VALUE, identity, "", ClusterSettings.CHANGE_SECRET));
+            if (tokenCounts && token.length() + identity.length() < ClusterSettings.SECRET_LENGTH_MIN) {
+                nacos.refuse(
+                        TOKEN + ", " + IDENTITY_VALUE + ": not set, or too short (expected: these, or"
+                                + " REGISTRY_CLUSTER_SECRET, with at least " + ClusterSettings.SECRET_LENGTH_MIN
+                                + " characters and the same on every member; members must prove that they belong to the cluster)");
+            }
         }
-        Settings.refuseKnown(TOKEN, token, "", ClusterSettings.CHANGE_SECRET);
-        Settings.refuseKnown(IDENTITY_VALUE, identity, "", ClusterSettings.CHANGE_SECRET);
+        if (tokenCounts) {
+            nacos.attempt(() -> Settings.refuseKnown(TOKEN, token, "", ClusterSettings.CHANGE_SECRET));
+        }
         // Members of different versions must derive the same secret.
         byte[] input = String.join("\n", "registry cluster secret", key, identity, token)
                 .getBytes(StandardCharsets.UTF_8);
@@ -190,8 +176,8 @@ final class NacosAccess {
                 String.join(", ", IDENTITY_KEY, IDENTITY_VALUE, TOKEN));
     }
 
-    private static StartupException publicValue(String variable, String harm) {
-        return new StartupException(variable + ": a public example of Nacos, with which anybody could " + harm
-                + " (expected: " + Settings.OWN_SECRET + ")");
+    private void refusePublic(String variable, String harm) {
+        nacos.refuse(variable + ": a public example of Nacos, with which anybody could " + harm + " (expected: "
+                + Settings.OWN_SECRET + ")");
     }
 }

@@ -14,7 +14,7 @@ import java.util.function.Consumer;
  */
 final class NacosLoginSources {
 
-    static final String TYPE = "NACOS_AUTH_SYSTEM_TYPE";
+    static final String TYPE = NacosName.LOGIN_TYPE.variable();
 
     private final Translation nacos;
     private final NacosProperties properties;
@@ -26,7 +26,8 @@ final class NacosLoginSources {
 
     void translate() {
         properties
-                .find("nacos.plugin.auth.type", "nacos.core.auth.system.type", TYPE)
+                .property(NacosName.LOGIN_TYPE)
+                .or(() -> properties.find(TYPE))
                 .ifPresent(type -> {
                     if ((type.text().equalsIgnoreCase("ldap") && ldap())
                             || (type.text().equalsIgnoreCase("oidc") && oidc())) {
@@ -109,9 +110,6 @@ final class NacosLoginSources {
     }
 
     private void set(String setting, Translation.Value value, String suffix) {
-        if (!nacos.isOurs(setting)) {
-            nacos.take(value.origin());
-            nacos.set(setting, value.text() + suffix, value.origin());
-        }
+        nacos.offer(setting, new Translation.Value(value.text() + suffix, value.origin()));
     }
 }

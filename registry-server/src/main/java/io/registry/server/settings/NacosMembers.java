@@ -8,6 +8,7 @@ import io.registry.server.core.member.MemberFile;
 import java.net.InetAddress;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -20,9 +21,11 @@ final class NacosMembers {
     static final String FILE = NacosVariables.HOME + "/conf/cluster.conf";
 
     private static final String PEER_FINDER = NacosVariables.HOME + "/plugins/peer-finder";
-    private static final String SERVERS = "NACOS_SERVERS";
-    private static final String REPLICAS = "NACOS_REPLICAS";
-    private static final String OWN_IP = "NACOS_SERVER_IP";
+    private static final String SERVERS = NacosName.SERVERS.variable();
+    private static final String REPLICAS = NacosName.REPLICAS.variable();
+    private static final String OWN_IP = NacosName.OWN_IP.variable();
+    private static final String NETWORKS = "PREFERRED_NETWORKS";
+    private static final String INTERFACES = "IGNORED_INTERFACES";
     private static final String ADDRESS = "server.address";
 
     private final Translation nacos;
@@ -34,11 +37,23 @@ final class NacosMembers {
     }
 
     /**
-     * Returns whether the node is one of a cluster.
+     * Returns whether the node is one of a cluster, or was meant to be.
      *
      * @param certain whether a variable is set that only a server of Nacos reads
      */
     boolean translate(boolean certain) {
+        try {
+            return find(certain);
+        } catch (StartupException e) {
+            nacos.refuse(Objects.requireNonNull(e.getMessage()));
+            // These would be refused once the list is right.
+            patterns(NETWORKS);
+            patterns(INTERFACES);
+            return true;
+        }
+    }
+
+    private boolean find(boolean certain) {
         if (Stream.of(ClusterSettings.MEMBERS, ClusterSettings.FILE, ClusterSettings.DNS)
                         .anyMatch(setting -> !nacos.value(setting).isEmpty())
                 || hasData("cluster.conf")) {
@@ -98,7 +113,7 @@ final class NacosMembers {
                 return false;
             }
             if (nacos.has(REPLICAS)) {
-                nacos.copy(REPLICAS, ClusterSettings.EXPECT);
+                nacos.set(ClusterSettings.EXPECT, nacos.peek(REPLICAS), REPLICAS);
             } else {
                 nacos.set(ClusterSettings.EXPECT, "3", "the absence of " + REPLICAS);
                 nacos.warn(REPLICAS + ": not set, so a new cluster forms when 3 pods answer (expected: the number of"
@@ -148,10 +163,10 @@ final class NacosMembers {
             }
             return false;
         }
-        nacos.set(setting, value, origin);
         if (!nacos.isOurs(ClusterSettings.ADVERTISE)) {
             nacos.set(ClusterSettings.ADVERTISE, self(members).orElseThrow(() -> notListed(members, origin)), origin);
         }
+        nacos.set(setting, value, origin);
         listen(origin);
         return true;
     }
@@ -202,8 +217,8 @@ final class NacosMembers {
 
     /** The own addresses among which Nacos would choose. */
     private Predicate<InetAddress> preferred() {
-        List<Pattern> networks = patterns("PREFERRED_NETWORKS");
-        List<Pattern> ignored = patterns("IGNORED_INTERFACES");
+        List<Pattern> networks = patterns(NETWORKS);
+        List<Pattern> ignored = patterns(INTERFACES);
         boolean siteOnly = nacos.take("USE_ONLY_SITE_INTERFACES").equalsIgnoreCase("true");
         return address -> {
             String name = machine.interfaces().get(address);
@@ -224,7 +239,8 @@ final class NacosMembers {
                     .map(Pattern::compile)
                     .toList();
         } catch (PatternSyntaxException e) {
-            throw nacos.refusal(variable, "regular expressions with commas between them");
+            nacos.refuse(variable, "regular expressions with commas between them");
+            return List.of();
         }
     }
 
@@ -238,7 +254,8 @@ final class NacosMembers {
             return RegistryProperties.PORT;
         }
         if (!port.matches("[1-9]\\d{0,4}") || Integer.parseInt(port) > Settings.PORT_MAX) {
-            throw new StartupException((nacos.isOurs("server.port") ? "server.port" : "NACOS_APPLICATION_PORT") + ": "
+            Translation.Value translated = nacos.settings().remove("server.port");
+            throw new StartupException((translated == null ? "server.port" : translated.origin()) + ": "
                     + Settings.shown(port) + " (expected: a port at which the other members reach this one)");
         }
         return Integer.parseInt(port);

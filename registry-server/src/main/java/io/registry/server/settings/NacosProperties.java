@@ -1,5 +1,6 @@
 package io.registry.server.settings;
 
+import io.registry.api.text.TypedText;
 import java.io.IOException;
 import java.io.StringReader;
 import java.util.ArrayList;
@@ -15,22 +16,26 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.util.PropertyPlaceholderHelper;
 
 /**
- * The properties that a Nacos would get in this place. They come from arguments and variables, from {@code JAVA_OPT},
- * or from Nacos's files, in this order.
+ * The properties that a Nacos would get in this place. As there, they come from arguments, from {@code JAVA_OPT},
+ * from variables with Spring's relaxed names, or from Nacos's files, in this order.
  */
 final class NacosProperties {
 
     private static final Pattern OPTION =
-            Pattern.compile("(?:-D|--)((?:nacos|spring|db)\\.[\\w.-]+)=(\"[^\"]*\"|'[^']*'|\\S*)");
+            Pattern.compile("(?:-D|--)((?:nacos|spring|server|db)\\.[\\w.\\[\\]-]+)=(\"[^\"]*\"|'[^']*'|\\S*)");
+
+    private final Translation nacos;
 
     /** By {@link #key}; the first value wins. */
     private final Map<String, List<Translation.Value>> properties = new HashMap<>();
 
     /** {@code machine} is null where Nacos's files do not count. */
     NacosProperties(Translation nacos, @Nullable Machine machine) {
+        this.nacos = nacos;
         if (machine != null) {
-            NacosVariables.PROPERTY_FILES.forEach(file -> addFile(file, machine.read(file)));
+            NacosVariables.PROPERTY_FILES.forEach(file -> nacos.attempt(() -> addFile(file, machine.read(file))));
         }
+        nacos.names().filter(name -> !name.contains(".")).forEach(name -> add(name, nacos.peek(name), ""));
         for (String variable : List.of("JAVA_OPT", "JAVA_OPT_EXT")) {
             OPTION.matcher(nacos.peek(variable))
                     .results()
@@ -39,7 +44,7 @@ final class NacosProperties {
                             option.group(2).replaceFirst("^([\"'])(.*)\\1$", "$2"),
                             " in " + variable));
         }
-        nacos.names().forEach(name -> add(name, nacos.peek(name), ""));
+        nacos.names().filter(name -> name.contains(".")).forEach(name -> add(name, nacos.peek(name), ""));
     }
 
     private void addFile(String file, String text) {
@@ -66,7 +71,7 @@ final class NacosProperties {
 
     /** An indentation in GBK is decoded as U+FFFD. */
     private static String key(String name) {
-        return name.toLowerCase(Locale.ROOT).replaceAll("[._\ufffd-]", "");
+        return name.toLowerCase(Locale.ROOT).replaceAll("[._\\[\\]\ufffd-]", "");
     }
 
     /** Returns the value that applies to the first of these properties that has one. */
@@ -78,9 +83,67 @@ final class NacosProperties {
                 .findFirst();
     }
 
-    /** Returns the values of a property from all sources. */
-    Stream<Translation.Value> all(String name) {
-        return given(name).map(this::resolve).filter(value -> !value.text().isEmpty());
+    /**
+     * Returns the value that applies to a setting, without quotes or a comment. The variable of the image wins over
+     * Nacos's files, which mostly just refer to it.
+     */
+    Optional<Translation.Value> find(NacosName name) {
+        return property(name)
+                .filter(value -> !isFiled(value))
+                .or(() -> variable(name))
+                .or(() -> property(name))
+                .map(NacosProperties::unquoted)
+                .filter(value -> !value.text().isEmpty());
+    }
+
+    /** Like {@link #find(NacosName)}, for a setting that has an effect. Warns if a file says something else. */
+    Optional<Translation.Value> take(NacosName name) {
+        Optional<Translation.Value> found = find(name).map(nacos::take);
+        found.ifPresent(value -> property(name)
+                .filter(other -> !unquoted(other).text().equalsIgnoreCase(value.text()))
+                .ifPresent(other -> overridden(other, value)));
+        return found;
+    }
+
+    void overridden(Translation.Value loser, Translation.Value winner) {
+        nacos.warn(
+                "not used: " + loser.origin() + " (expected: the same value as " + winner.origin() + ", which wins)");
+    }
+
+    /** Returns the values of a setting under all its names and from all sources, for a guard that trusts no order. */
+    Stream<Translation.Value> all(NacosName name) {
+        return Stream.concat(
+                        variable(name).stream(),
+                        name.properties().stream().flatMap(this::given).map(this::resolve))
+                .map(NacosProperties::unquoted)
+                .filter(value -> !value.text().isEmpty());
+    }
+
+    /** Returns the first variable or property by which the deployment may be one of Nacos 3. */
+    Optional<String> signOf3() {
+        return NacosName.with(NacosName.Sign.SERVER_3, NacosName.Sign.VERSION_3)
+                .flatMap(this::all)
+                .map(Translation.Value::origin)
+                .findFirst();
+    }
+
+    static boolean isFiled(Translation.Value value) {
+        return NacosVariables.PROPERTY_FILES.stream().anyMatch(value.origin()::endsWith);
+    }
+
+    /** Returns the value of the newest property that has one. */
+    Optional<Translation.Value> property(NacosName name) {
+        return find(name.properties().toArray(String[]::new));
+    }
+
+    private Optional<Translation.Value> variable(NacosName name) {
+        return Optional.of(name.variable())
+                .filter(nacos::has)
+                .map(variable -> new Translation.Value(nacos.peek(variable), variable));
+    }
+
+    static Translation.Value unquoted(Translation.Value value) {
+        return new Translation.Value(TypedText.unquoted(value.text()), value.origin());
     }
 
     private Stream<Translation.Value> given(String name) {
@@ -93,7 +156,8 @@ final class NacosProperties {
                     .replacePlaceholders(value.text(), this::referredTo);
             return new Translation.Value(text, value.origin());
         } catch (IllegalArgumentException e) {
-            throw new StartupException(value.origin() + ": *** (expected: no placeholder that refers to itself)");
+            nacos.refuse(value.origin() + ": *** (expected: no placeholder that refers to itself)");
+            return new Translation.Value("", value.origin());
         }
     }
 

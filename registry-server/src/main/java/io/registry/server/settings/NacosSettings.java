@@ -26,8 +26,8 @@ final class NacosSettings {
     /** The first match counts. */
     private static final List<Row> ROWS = List.of(
             new Row("NACOS_(CORE_)?AUTH_(ADMIN_|CONSOLE_)?ENABLED?", "registry.access.mode, required or open"),
-            new Row("NACOS_(CORE_)?AUTH_.*TOKEN_EXPIRE_SECONDS", "registry.access.session-life"),
-            new Row("NACOS_AUTH_TOKEN|NACOS_CORE_AUTH_.*TOKEN_SECRET_KEY", "registry.access.token-keys"),
+            new Row("NACOS_(CORE_|PLUGIN_)?AUTH_.*TOKEN_EXPIRE_SECONDS", "registry.access.session-life"),
+            new Row("NACOS_AUTH_TOKEN|NACOS_(CORE|PLUGIN)_AUTH_.*TOKEN_SECRET_KEY", "registry.access.token-keys"),
             new Row("NACOS_(CORE_)?AUTH_(SERVER_)?IDENTITY_(KEY|VALUE)", "registry.cluster.secret"),
             new Row(
                     "NACOS_(CORE_|PLUGIN_)?AUTH_((SYSTEM_)?TYPE|(PLUGIN_)?(LDAP|OIDC)_.*)",
@@ -43,6 +43,7 @@ final class NacosSettings {
             new Row("NACOS_REPLICAS", "registry.cluster.expect"),
             new Row("NACOS_(APPLICATION|SERVER|SERVER_MAIN)_PORT", "server.port"),
             new Row("NACOS_CONSOLE_(PORT|CONTEXTPATH)", "registry.probes.port; the console is on the HTTP port"),
+            new Row("NACOS_NAMING_DNS_.*", "registry.dns.port, and registry.dns.domain=nacos for the same names"),
             new Row("NACOS_NAMING_PUSH_PUSHTASKDELAY", "registry.push.gather"),
             new Row("NACOS_NAMING_CLEAN_EMPTY_SERVICE_EXPIRED_TIME", "registry.empty-service.expire-after"),
             new Row("NACOS_NAMING_CLEAN_EXPIRED_METADATA_EXPIRED_TIME", "registry.override.incarnation-gap"),
@@ -53,10 +54,10 @@ final class NacosSettings {
             new Row("JAVA_OPT|JAVA_OPT_EXT", "JAVA_OPTS for the start script, without flags of Java 8"),
             new Row(
                     "MYSQL_(SERVICE|DATABASE)_.*|DB_(POOL_.*|NUM|(URL|USER|PASSWORD)_\\d+)|EMBEDDED_STORAGE"
-                            + "|SPRING_(DATASOURCE|SQL_INIT)_PLATFORM",
+                            + "|SPRING_(DATASOURCE|SQL_INIT)_PLATFORM|NACOS_PLUGIN_DATASOURCE_?(DIALECT|DB)_.*",
                     "registry.data-dir; no database is needed, and its content comes only by the command import"),
             new Row(
-                    "NACOS_(AUTH|AI|CORE|CONSOLE|NAMING|CONFIG|REMOTE|SECURITY)_.*|FUNCTION_MODE|TOMCAT_ACCESSLOG_ENABLED"
+                    "NACOS_(AUTH|AI|CORE|CONSOLE|NAMING|CONFIG|PLUGIN|REMOTE|SECURITY)_.*|FUNCTION_MODE|TOMCAT_ACCESSLOG_ENABLED"
                             + "|NACOS_(DEBUG|DEPLOYMENT_TYPE|EXT_PLUGIN_DIRS)|JVM_MM?S",
                     "none, or a setting from docs/reference/settings.md"));
 

@@ -231,6 +231,11 @@ public final class Settings {
                 return null;
             }
         });
+        NacosRefusals.check(translation, dropped -> {
+            Settings trial = of(environment);
+            trial.translated.keySet().removeAll(dropped);
+            return trial;
+        });
         return of(environment);
     }
 
@@ -269,7 +274,7 @@ public final class Settings {
 
     private void add(Given given, String source, boolean variable) {
         String lower = given.name().toLowerCase(Locale.ROOT);
-        if (variable || lower.startsWith("nacos.")) {
+        if (variable || lower.matches("(nacos|spring|db)\\..*")) {
             variables.putIfAbsent(given.name(), given.value());
         }
         // Nacos's own MYSQL_SERVICE_HOST has the form of a service link.

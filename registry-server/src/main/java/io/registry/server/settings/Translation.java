@@ -4,15 +4,19 @@ import io.registry.api.text.TypedText;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The variables of Nacos, and the settings that {@link NacosVariables} has made of them so far.
+ * The variables of Nacos, and the settings that {@link NacosVariables} has made of them so far. A refusal
+ * does not end the work: {@link NacosRefusals} fails the start with all of them.
  *
  * <p><b>Threading</b>: one thread, at the start.
  */
@@ -26,6 +30,7 @@ final class Translation {
     private final Map<String, Value> settings = new LinkedHashMap<>();
     private final Set<String> used = new HashSet<>();
     private final List<String> warnings = new ArrayList<>();
+    private final Set<String> refusals = new LinkedHashSet<>();
 
     /** {@code ours} returns what the operator has given for a setting of this server. */
     Translation(Map<String, String> variables, Function<String, @Nullable String> ours) {
@@ -39,7 +44,7 @@ final class Translation {
         return Settings.isServiceLink(variable, value) ? "" : value;
     }
 
-    /** Returns the names of the variables, and after them, being in lower case, those of Nacos's properties. */
+    /** Returns the names of the variables, and those of Nacos's properties among the arguments and the like. */
     Stream<String> names() {
         return variables.keySet().stream().sorted();
     }
@@ -59,6 +64,21 @@ final class Translation {
         return peek(variable);
     }
 
+    /** Notes that a value has an effect, and returns it. */
+    Value take(Value value) {
+        used.add(value.origin());
+        return value;
+    }
+
+    /** Takes the spellings that Spring takes in Nacos. Another one is refused, and counts as on until the start fails. */
+    boolean isOn(Value value) {
+        String text = TypedText.unquoted(value.text()).toLowerCase(Locale.ROOT);
+        if (!text.matches("true|on|yes|1|false|off|no|0")) {
+            refuse(value, "true or false");
+        }
+        return !text.matches("false|off|no|0");
+    }
+
     boolean isOurs(String setting) {
         return ours.apply(setting) != null;
     }
@@ -70,10 +90,19 @@ final class Translation {
         return given == null ? "" : given;
     }
 
-    /** Gives a setting the value of a variable, unless the operator has set the setting itself. */
-    void copy(String variable, String setting) {
-        if (has(variable) && !isOurs(setting)) {
-            set(setting, take(variable), variable);
+    /** Gives a setting a value, unless the operator has set the setting itself. */
+    void offer(String setting, Value value) {
+        if (!isOurs(setting)) {
+            settings.put(setting, take(value));
+        }
+    }
+
+    /** Like {@link #offer}, for a time that Nacos counts in seconds. */
+    void offerSeconds(String setting, Value value) {
+        if (value.text().matches("\\d+")) {
+            offer(setting, new Value(value.text() + "s", value.origin()));
+        } else if (!isOurs(setting)) {
+            refuse(value, "a number of seconds");
         }
     }
 
@@ -86,9 +115,33 @@ final class Translation {
         warnings.add(line);
     }
 
-    /** The error for a variable that holds no secret. */
-    StartupException refusal(String variable, String rule) {
-        return new StartupException(variable + ": " + Settings.shown(peek(variable)) + " (expected: " + rule + ")");
+    void refuse(String error) {
+        refusals.add(error);
+    }
+
+    /** Refuses a value that is no secret. */
+    void refuse(Value value, String rule) {
+        refuse(value.origin() + ": " + Settings.shown(value.text()) + " (expected: " + rule + ")");
+    }
+
+    /** Refuses a variable that holds no secret. */
+    void refuse(String variable, String rule) {
+        refuse(new Value(peek(variable), variable), rule);
+    }
+
+    /** Returns whether the step has thrown no error. One that it throws becomes a refusal. */
+    boolean attempt(Runnable step) {
+        try {
+            step.run();
+            return true;
+        } catch (StartupException e) {
+            refuse(Objects.requireNonNull(e.getMessage()));
+            return false;
+        }
+    }
+
+    Set<String> refusals() {
+        return refusals;
     }
 
     Map<String, Value> settings() {

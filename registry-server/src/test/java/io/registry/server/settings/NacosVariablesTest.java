@@ -2,9 +2,11 @@ package io.registry.server.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.registry.server.auth.AccessConfig.Login;
 import io.registry.server.auth.GroupRoles;
+import io.registry.server.dns.DnsConfig;
 import io.registry.server.http.servlet.ExtraPort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -18,6 +20,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -84,7 +88,7 @@ class NacosVariablesTest {
 
         assertThat(start.cluster().alone()).isTrue();
         assertThat(start.login()).isEqualTo(Login.REPORT);
-        assertThat(start.properties().extraPorts()).extracting(ExtraPort::port).containsExactly(8080);
+        assertThat(start.properties().extraPorts()).isEmpty();
         assertThat(start.warnings())
                 .anyMatch(line -> line.startsWith("the data in /data ends with this container"))
                 .noneMatch(line -> line.contains("NACOS_AUTH"));
@@ -113,6 +117,170 @@ class NacosVariablesTest {
         assertThat(start.properties().access().tokenLife()).isEqualTo(Duration.ofMinutes(10));
         assertThat(start.properties().access().keys()).hasSize(1);
         assertThat(start.warnings()).isEmpty();
+    }
+
+    /** With the keys, the deployment may be one of Nacos 3, as those of its chart are. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            false | A=b                                 |                                 | 8848  |
+            true  | NACOS_APPLICATION_PORT=8848         |                                 | 8848  | 8080
+            true  | NACOS_CONSOLE_PORT=tcp://10.0.0.9:1 | nacos.console.port=${NACOS_CONSOLE_PORT:8080} | 8848 | 8080
+            true  | NACOS_APPLICATION_PORT=8080         |                                 | 8080  |
+            true  | NACOS_DEPLOYMENT_TYPE=server        | nacos.console.port=8080         | 8848  |
+            true  | A=b                                 | server.port=18848               | 18848 |
+            true  | SERVER_PORT=8850                    | nacos.server.main.port=18848    | 8850  | 8080
+            true  | A=b                                 | nacos.server.main.port=18848    | 18848 | 8080
+            true  | NACOS_APPLICATION_PORT=8850         | nacos.server.main.port=8848     | 8850  | 8080
+            true  | NACOS_SERVER_MAIN_PORT=8850         |                                 | 8850  | 8080
+            false | A=b                                 | nacos.console.port=18080        | 8848  | 18080
+            true  | A=b                                 | nacos.console.port=-1           | 8848  |
+            true  | NACOS_CONSOLE_PORT=8081             | nacos.console.port=8080         | 8848  | 8081
+            true  | NACOS_CONSOLE_PORT=8081;JAVA_OPT=-Dnacos.console.port=8082 |          | 8848  | 8082
+            true  | A=b                                 | nacos.console.contextPath=/ui   | 8848  | 8080/ui
+            true  | REGISTRY_PROBES_PORT=               | nacos.console.contextPath=/ui   | 8848  |
+            """)
+    void theImageOpensThePortsThatNacosDid(
+            boolean keys, String variables, @Nullable String line, int port, @Nullable String probes) {
+        write(FILE, Objects.toString(line, ""));
+
+        RegistryProperties properties =
+                start(IMAGE, keys ? KEYS : "NACOS_AUTH_ENABLE=true", variables).properties();
+
+        assertThat(properties.port()).isEqualTo(port);
+        assertThat(properties.probes().map(extra -> extra.port() + extra.contextPath()))
+                .isEqualTo(Optional.ofNullable(probes));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            A=b | nacos.plugin.auth.nacos.token.expire.seconds=600
+            A=b | nacos.core.auth.plugin.nacos.token.expire.seconds=600
+            A=b | nacos.core.auth.default.token.expire.seconds=600
+            A=b | nacos.plugin.auth.nacos.token.expire.seconds=${NACOS_AUTH_TOKEN_EXPIRE_SECONDS:600}
+            NACOS_AUTH_TOKEN_EXPIRE_SECONDS=600                             | nacos.plugin.auth.nacos.token.expire.seconds=18000
+            NACOS_PLUGIN_AUTH_NACOS_TOKEN_EXPIRE_SECONDS=600                | nacos.plugin.auth.nacos.token.expire.seconds=18000
+            JAVA_OPT=-Dnacos.core.auth.plugin.nacos.token.expire.seconds=60 | nacos.plugin.auth.nacos.token.expire.seconds=600
+            REGISTRY_ACCESS_SESSION_LIFE=10m                                | nacos.plugin.auth.nacos.token.expire.seconds=x
+            """)
+    void aLoginLastsAsLongAsInNacos(String variables, String line) {
+        write(FILE, line);
+
+        assertThat(start(IMAGE, KEYS, variables).properties().access().tokenLife())
+                .isEqualTo(Duration.ofMinutes(10));
+    }
+
+    @Test
+    void aVariableThatOverridesTheFileIsNamed() {
+        write(FILE, "nacos.core.auth.enabled=true\nnacos.console.port=8080\nnacos.server.main.port=8848");
+
+        Start start = start(IMAGE, KEYS, "NACOS_CONSOLE_PORT=8080;NACOS_APPLICATION_PORT=8850");
+
+        assertThat(start.warnings())
+                .filteredOn(line -> line.contains("which wins"))
+                .satisfiesExactly(
+                        line -> assertThat(line)
+                                .contains("nacos.server.main.port in " + FILE, "NACOS_APPLICATION_PORT"),
+                        line -> assertThat(line).contains("nacos.core.auth.enabled in " + FILE, "NACOS_AUTH_ENABLE"));
+    }
+
+    @Test
+    void dnsPublishesNoMoreThanNacosDid() {
+        Start start = start(IMAGE, KEYS, "NACOS_AUTH_ENABLE=true;NACOS_NAMING_DNS_ENABLED=true");
+
+        DnsConfig dns = Objects.requireNonNull(start.properties().dns());
+        assertThat(dns)
+                .extracting("address.port", "domain", "namespaces")
+                .containsExactly(5353, "nacos", Set.of("public"));
+        assertThat(dns.networks().contains(address("127.0.0.1"))).isTrue();
+        assertThat(dns.networks().contains(address("10.0.0.1"))).isFalse();
+        assertThat(start.warnings()).noneMatch(line -> line.matches("(?i).*dns.*"));
+    }
+
+    @Test
+    void dnsIsReadFromNacosFileOptionsAndVariables() {
+        write(
+                FILE,
+                "nacos.naming.dns.enabled=true\nnacos.naming.dns.port=1\nnacos.naming.dns.domainSuffix='shop.test'");
+
+        Start start = start(
+                IMAGE,
+                KEYS,
+                "NACOS_NAMING_DNS_PORT=8600;NACOS_NAMING_DNS_BIND_ADDRESS=10.0.0.2;JAVA_OPT=-Dnacos.naming.dns.ttl=30");
+
+        DnsConfig dns = Objects.requireNonNull(start.properties().dns());
+        assertThat(dns)
+                .extracting("address.port", "domain", "ttl")
+                .containsExactly(8600, "shop.test", Duration.ofSeconds(30));
+        assertThat(dns.networks().contains(address("10.0.0.1"))).isTrue();
+        assertThat(start.warnings().toString())
+                .contains("registry.dns.networks: not set", "BIND_ADDRESS: 10.0.0.2, but");
+    }
+
+    @Test
+    void dnsFollowsNacosOnlyWhereThatHadItOnAndOurPortIsNotSet() {
+        assertThat(start(KEYS, "NACOS_NAMING_DNS_ENABLED=false;NACOS_NAMING_DNS_PORT=x")
+                        .properties()
+                        .dns())
+                .isNull();
+
+        Start start = start(KEYS, "NACOS_NAMING_DNS_ENABLED=true;NACOS_NAMING_DNS_NAMESPACE=a;REGISTRY_DNS_PORT=8600");
+
+        assertThat(start.properties().dns()).extracting("domain").isEqualTo("registry.internal");
+        assertThat(start.warnings())
+                .singleElement()
+                .asString()
+                .contains("NACOS_NAMING_DNS_ENABLED", "registry.dns.domain");
+    }
+
+    /** Each of these is a cause of its own, and starts with what its error must name. */
+    private static final List<String> WRONG = List.of(
+            "FUNCTION_MODE=ai",
+            "SERVER_SERVLET_CONTEXTPATH=/",
+            "NACOS_DEPLOYMENT_TYPE=console",
+            "NACOS_APPLICATION_PORT=http",
+            "NACOS_CONSOLE_PORT=x;NACOS_CONSOLE_CONTEXTPATH=/ui",
+            "SPRING_DATASOURCE_PLATFORM=mysql",
+            "NACOS_AUTH_ENABLE=",
+            "NACOS_AUTH_ADMIN_ENABLE=ture",
+            "NACOS_AUTH_TOKEN=hush",
+            "NACOS_AUTH_TOKEN_EXPIRE_SECONDS=1",
+            "NACOS_CORE_AUTH_LDAP_BASEDC=shop;NACOS_CORE_AUTH_LDAP_URL=ldaps://a;NACOS_PLUGIN_AUTH_TYPE=ldap",
+            "NACOS_NAMING_DNS_PORT=70000;NACOS_NAMING_DNS_ENABLED=true",
+            "NACOS_NAMING_DNS_TTL=9999;NACOS_NAMING_DNS_ENABLED=true",
+            "NACOS_NAMING_DNS_NAMESPACE=prod;NACOS_NAMING_DNS_ENABLED=true",
+            "NACOS_NAMING_DNS_DEFAULT_GROUP=shop;NACOS_NAMING_DNS_ENABLED=true",
+            "NACOS_NAMING_DNS_FORWARD_ENABLED=true;NACOS_NAMING_DNS_ENABLED=true");
+
+    @Test
+    void oneFailedStartNamesEveryCauseOnce() {
+        WRONG.forEach(cause -> assertRefused("MODE=standalone", List.of(cause)));
+        assertRefused("MODE=standalone", WRONG);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "NACOS_SERVERS=a b:x,IGNORED_INTERFACES=(,PREFERRED_NETWORKS=(,NACOS_AUTH_TOKEN=nil",
+                "NACOS_SERVERS=a x,NACOS_AUTH_IDENTITY_VALUE=${a},NACOS_AUTH_TOKEN_EXPIRE_SECONDS=5h",
+                "NACOS_APPLICATION_PORT=http,NACOS_AUTH_SYSTEM_TYPE=other",
+                "NACOS_APPLICATION_PORT=80,NACOS_AUTH_TOKEN_EXPIRE_SECONDS=1",
+                "NACOS_CONSOLE_PORT=9848,NACOS_AUTH_TOKEN=SecretKey01234567890123456789012",
+                "NACOS_REPLICAS=12;NACOS_SERVERS=;" + PODS + ",NACOS_AUTH_TOKEN_EXPIRE_SECONDS=1"
+            })
+    void oneFailedStartOfAMemberNamesEveryCauseOnce(String causes) {
+        assertRefused("NACOS_SERVERS=a b", List.of(causes.split(",")));
+    }
+
+    private void assertRefused(String members, List<String> causes) {
+        Throwable refusal = catchThrowable(() -> start(IMAGE, KEYS, members, String.join(";", causes)));
+
+        assertThat(refusal)
+                .as("%s", causes)
+                .isInstanceOf(StartupException.class)
+                .hasMessageNotContaining("hush");
+        assertThat(Objects.requireNonNull(refusal.getMessage()).lines().filter(line -> line.contains("(expected: ")))
+                .hasSameSizeAs(causes);
+        causes.forEach(cause -> assertThat(refusal).hasMessageContaining(cause.replaceFirst("=.*", "")));
     }
 
     @Test
@@ -171,6 +339,9 @@ class NacosVariablesTest {
             false | NACOS_AUTH_ENABLE=false |                                            | OPEN     | OPEN
             true  | NACOS_AUTH_ENABLE=false |                                            | OPEN     | REQUIRED
             true  | NACOS_AUTH_ENABLE=true  |                                            | REQUIRED | REQUIRED
+            true  | NACOS_AUTH_ENABLE=false | nacos.core.auth.enabled=true               | OPEN     | REQUIRED
+            true  | NACOS_AUTH_ENABLE=true  | nacos.core.auth.enabled=false              | REQUIRED | REQUIRED
+            false | NACOS_AUTH_ENABLE=false | nacos.console.port=8081                    | OPEN     | REQUIRED
             true  | A=b                     | nacos.core.auth.enabled=false              | OPEN     | REQUIRED
             true  | A=b                     | nacos.core.auth.enabled=${UNSET:false}     | OPEN     | REQUIRED
             false | A=b                     | nacos.core.auth.enabled=${UNSET:on}        | REQUIRED | REQUIRED
@@ -208,6 +379,15 @@ class NacosVariablesTest {
             JAVA_OPT=-Dspring.datasource.platform=mysql      |                                  | spring.datasource.platform in JAVA_OPT
             A=b                                              | db.url.0=jdbc:mysql://hush/nacos | db.url.0 in /home/nacos/conf
             MYSQL_SERVICE_HOST=db;REGISTRY_DATA_DIR=/srv/own |                                  | MYSQL_SERVICE_HOST
+            A=b | nacos.plugin.datasource-dialect.type=mysql              | nacos.plugin.datasource-dialect.type in /home
+            A=b | nacos.plugin.datasource.db.url.0=jdbc:mysql://hush/a    | nacos.plugin.datasource.db.url.0 in /home
+            A=b | nacos.plugin.datasource.db.url=jdbc:oracle:thin:@hush:1 | nacos.plugin.datasource.db.url in /home
+            A=b | db.url[0]=jdbc:mysql://hush/a                           | db.url[0] in /home
+            NACOS_PLUGIN_DATASOURCE_DIALECT_TYPE=postgresql      | | NACOS_PLUGIN_DATASOURCE_DIALECT_TYPE
+            NACOS_PLUGIN_DATASOURCEDIALECT_TYPE=postgresql       | | NACOS_PLUGIN_DATASOURCEDIALECT_TYPE
+            NACOS_PLUGIN_DATASOURCE_DB_URL_0=jdbc:mysql://hush/a | | NACOS_PLUGIN_DATASOURCE_DB_URL_0
+            JAVA_OPT_EXT=--nacos.plugin.datasource.db.url[0]=jdbc:mysql://hush/a | | db.url[0] in JAVA_OPT_EXT
+            SPRING_DATASOURCE_PLATFORM=derby | nacos.plugin.datasource-dialect.type=mysql | datasource-dialect.type in /home
             """)
     void aDatabaseWithoutALastingVolumeStopsTheStart(String variables, @Nullable String line, String named) {
         write(FILE, Objects.toString(line, ""));
@@ -227,12 +407,16 @@ class NacosVariablesTest {
             strings = {
                 "EMBEDDED_STORAGE=embedded",
                 "SPRING_DATASOURCE_PLATFORM=derby",
+                "NACOS_PLUGIN_DATASOURCE_DIALECT_TYPE=h2",
+                "JAVA_OPT=-Dnacos.plugin.datasource-dialect.type=derby -Dnacos.plugin.datasource.db.url.0=jdbc:mysql://a/b",
                 "MYSQL_SERVICE_HOST=10.0.0.9;MYSQL_SERVICE_PORT=3306;MYSQL_PORT_3306_TCP=tcp://10.0.0.9:3306"
             })
     void aTrialWithoutADatabaseNeedsNoVolume(String variables) {
         write(FILE, """
                 spring.datasource.platform=${SPRING_DATASOURCE_PLATFORM:""}
                 db.url.0=jdbc:mysql://${MYSQL_SERVICE_HOST}/${MYSQL_SERVICE_DB_NAME}
+                nacos.plugin.datasource-dialect.type=${SPRING_DATASOURCE_PLATFORM:}
+                nacos.plugin.datasource.db.url.0=jdbc:mysql://${MYSQL_SERVICE_HOST:}:3306/${MYSQL_SERVICE_DB_NAME:}?a=b
                 """);
 
         assertThat(start(IMAGE, "MODE=standalone", variables).properties().dataDir())
@@ -467,7 +651,9 @@ class NacosVariablesTest {
 
         assertThat(Pattern.compile("\\$(NACOS_\\w+)").matcher(script).results())
                 .map(match -> match.group(1))
-                .containsExactlyElementsOf(NacosVariables.OF_A_SERVER);
+                .containsExactlyInAnyOrderElementsOf(NacosName.with(NacosName.Sign.SERVER, NacosName.Sign.SERVER_3)
+                        .map(NacosName::variable)
+                        .toList());
     }
 
     /** Takes {@code NAME=value;NAME=value}. A later value of a variable replaces the earlier. */

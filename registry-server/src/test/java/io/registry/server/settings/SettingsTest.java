@@ -176,6 +176,11 @@ class SettingsTest {
             nacos.cmdb.loadDataAtStart            | docs/reference/settings.md
             nacos.naming.push.pushTaskDelay       | registry.push.gather
             db.url.0                              | registry.data-dir
+            nacos.plugin.datasource-dialect.type  | registry.data-dir
+            NACOS_PLUGIN_DATASOURCE_DB_URL_0      | registry.data-dir
+            NACOS_NAMING_DNS_ENABLED              | registry.dns.port
+            nacos.plugin.auth.nacos.token.expire.seconds | registry.access.session-life
+            NACOS_PLUGIN_AUTH_NACOS_TOKEN_SECRET_KEY     | registry.access.token-keys
             """)
     void aSettingOfNacosIsAnsweredWithOursAndWithoutItsValue(String name, String ours) {
         Map<String, Object> given = Map.of(name, "hush");
