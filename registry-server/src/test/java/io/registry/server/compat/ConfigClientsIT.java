@@ -2,6 +2,9 @@ package io.registry.server.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.registry.server.cli.Shell;
+import io.registry.server.cli.shell.ServerOptions;
+import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.CutProxy;
 import io.registry.server.testkit.Metrics;
@@ -9,6 +12,7 @@ import io.registry.server.testkit.TestServer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
@@ -20,7 +24,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The released configuration clients, each in a process of its own. */
 @Tag("configuration")
-@Tag("long")
 class ConfigClientsIT {
     private static final Duration SOON = Duration.ofSeconds(40);
     private static final String TEXT = "名=ü 😀\r\nend";
@@ -52,6 +55,7 @@ class ConfigClientsIT {
         assertThat(client.events("a")).hasSize(3);
     }
 
+    @Tag("long")
     @ParameterizedTest(name = "CFG-63 CR-21 CR-22 CR-23 CR-25 CR-26 {0}")
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "SDK")
     void javaClientReadsWritesAndListens(ClientVersion version) {
@@ -62,6 +66,24 @@ class ConfigClientsIT {
     @DisplayName("CR-24 a 2.x client that names the default namespace")
     void javaClientWorksInNamespacePublic() {
         readWriteAndListen(ClientVersion.V2_5, "public");
+    }
+
+    /** The client takes a listener that has failed to hold the earlier content, so it would not deliver that again. */
+    @Test
+    void aRollbackReachesAListenerThatHasFailed() {
+        Shell shell = new Shell(
+                Map.of(ServerOptions.SERVER, server.address(), ServerOptions.PASSWORD, Administrator.PASSWORD));
+        shell.ok("config put G/pool.yaml --text", "size: 1");
+        try (DrivenProcess client = NacosClient.startConfig(ClientVersion.V3_1, server.address())) {
+            client.call("listen", "pool.yaml", "G", "size: bad");
+            awaitLast(client, "pool.yaml", "size: 1");
+            shell.ok("config put G/pool.yaml --text", "size: bad");
+            awaitLast(client, "pool.yaml", "size: bad");
+
+            shell.ok("config rollback G/pool.yaml");
+
+            awaitLast(client, "pool.yaml", "size: 1");
+        }
     }
 
     private void readWriteAndListen(ClientVersion version, String namespace) {
@@ -85,6 +107,7 @@ class ConfigClientsIT {
 
     /** {@code SecuredClientsIT} shows what this version does on two CPUs without the setting. */
     @Test
+    @Tag("long")
     void version30WatchesWithTheSettingThatTheManualNames() {
         try (DrivenProcess client = NacosClient.startConfig(
                 ClientVersion.V3_0, NacosClient.onTwoCpus("-DclientWorkerThreadCount=4"), server.address())) {
@@ -126,6 +149,7 @@ class ConfigClientsIT {
     }
 
     @Test
+    @Tag("long")
     @DisplayName("CFG-68 the Node client reads, writes and listens")
     void nodeClient(@TempDir Path directory) {
         Path driver = NpmPackages.install("nacos", "2.6.3").resolve("config.js");
@@ -136,6 +160,7 @@ class ConfigClientsIT {
     }
 
     @Test
+    @Tag("long")
     @DisplayName("CFG-64 CFG-65 listeners hear 3.x, and what changed while they were away")
     void acrossVersionsAndARestart() {
         try (CutProxy proxy = CutProxy.to(server.port());

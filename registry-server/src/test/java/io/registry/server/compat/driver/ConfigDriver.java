@@ -35,6 +35,10 @@ public final class ConfigDriver {
                         @Override
                         public void receiveConfigInfo(String text) {
                             conversation.event(id, List.of(String.valueOf(text)));
+                            // A third word is a text at which the listener fails.
+                            if (words.size() > 2 && words.get(2).equals(text)) {
+                                throw new IllegalStateException(text);
+                            }
                         }
                     });
                     service.addListener(id, group, listeners.get(id));
