@@ -2,6 +2,7 @@ package io.registry.server.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,12 +46,13 @@ class TagsTest {
     }
 
     @Test
-    void eachProcessTestAndLongTestHasOneSubject() throws IOException {
+    void eachProcessTestSlowTestAndLongTestHasOneSubject() throws IOException {
         List<String> subjects = listOfTheScript("subjects");
         Map<Path, List<String>> found = new TreeMap<>();
         for (Path file : testsOfAllModules()) {
             String source = Files.readString(file);
-            if (file.toString().endsWith("IT.java") || source.contains("@Tag(\"long\")")) {
+            boolean slow = source.contains("@Tag(\"slow\")") && !source.contains("\n@Tag(\"contract\")");
+            if (slow || file.toString().endsWith("IT.java") || source.contains("@Tag(\"long\")")) {
                 found.put(
                         file,
                         subjects.stream()
@@ -71,12 +73,61 @@ class TagsTest {
                 .containsIgnoringWhitespaces("[\"" + String.join("\",\"", listOfTheScript("subjects")) + "\"]");
     }
 
-    /** Maven passes over a name that matches nothing. */
+    /** Maven passes over a name that matches nothing, and over a long class. */
     @Test
-    void theClassesOfTheQuickSuiteExist() throws IOException {
-        assertThat(testsOfAllModules())
-                .map(file -> file.getFileName().toString().replace(".java", ""))
-                .containsAll(listOfTheScript("quick_classes"));
+    void theClassesOfTheQuickSuiteExistAndAreNotLong() throws IOException {
+        List<String> inTheGate = new ArrayList<>();
+        for (Path file : testsOfAllModules()) {
+            if (!Files.readString(file).contains("\n@Tag(\"long\")")) {
+                inTheGate.add(file.getFileName().toString().replace(".java", ""));
+            }
+        }
+
+        assertThat(listOfTheScript("quick_classes"))
+                .filteredOn(name -> !inTheGate.contains(name))
+                .isEmpty();
+    }
+
+    @Test
+    void eachMainSourceOfEachModuleHasAnOwner() throws IOException {
+        List<Owners> table = owners();
+
+        assertThat(filesOfAllModules("src/main").stream().map(TagsTest::fromTheRoot))
+                .hasSizeGreaterThan(1000)
+                .filteredOn(path -> table.stream().noneMatch(line -> line.matches(path)))
+                .as("files that need a line in .ci/owners")
+                .isEmpty();
+    }
+
+    @Test
+    void theOwnersAreTheSubjects() throws IOException {
+        List<String> expected = new ArrayList<>(listOfTheScript("subjects"));
+        expected.addAll(List.of("gate", "quick"));
+
+        assertThat(owners()).allMatch(line -> !line.subjects().isEmpty());
+        assertThat(owners().stream().flatMap(line -> line.subjects().stream()).distinct())
+                .containsExactlyInAnyOrderElementsOf(expected);
+    }
+
+    /** A line of {@code .ci/owners}. */
+    private record Owners(Pattern paths, List<String> subjects) {
+        boolean matches(String path) {
+            return paths.matcher(path).matches();
+        }
+    }
+
+    private static List<Owners> owners() throws IOException {
+        return Files.readAllLines(Path.of("../.ci/owners")).stream()
+                .filter(line -> !line.isEmpty() && !line.startsWith("#"))
+                .map(line -> List.of(line.split(" +", -1)))
+                .map(words -> new Owners(
+                        Pattern.compile(words.get(0).replace(".", "\\.").replace("*", ".*")),
+                        words.subList(1, words.size())))
+                .toList();
+    }
+
+    private static String fromTheRoot(Path file) {
+        return Path.of("..").relativize(file).toString().replace(File.separatorChar, '/');
     }
 
     private static List<String> listOfTheScript(String name) throws IOException {
@@ -87,17 +138,22 @@ class TagsTest {
     }
 
     private static List<Path> testsOfAllModules() throws IOException {
-        List<Path> tests = new ArrayList<>();
+        return filesOfAllModules("src/test/java").stream()
+                .filter(each -> each.toString().matches(".*(Test|IT)\\.java"))
+                .toList();
+    }
+
+    private static List<Path> filesOfAllModules(String directory) throws IOException {
+        List<Path> all = new ArrayList<>();
         try (Stream<Path> modules = Files.list(Path.of(".."))) {
-            for (Path sources : modules.map(each -> each.resolve("src/test/java"))
+            for (Path sources : modules.map(each -> each.resolve(directory))
                     .filter(Files::isDirectory)
                     .toList()) {
                 try (Stream<Path> files = Files.walk(sources)) {
-                    files.filter(each -> each.toString().matches(".*(Test|IT)\\.java"))
-                            .forEach(tests::add);
+                    files.filter(Files::isRegularFile).forEach(all::add);
                 }
             }
         }
-        return tests;
+        return all;
     }
 }
