@@ -171,7 +171,8 @@ public final class Benchmark implements Callable<Integer> {
         Optional<String> failure = Optional.empty();
         try (Network network = new Network()) {
             List<Target> targets = new ArrayList<>();
-            for (Server server : servers) {
+            for (Server server :
+                    clientOptions.withApis(servers, options.callsOverHttp(), each -> http(each, network))) {
                 reach(server, processes.getOrDefault(server.name(), List.of()), network, table)
                         .ifPresentOrElse(targets::add, () -> table.leaveOut(server.name()));
             }
@@ -191,13 +192,16 @@ public final class Benchmark implements Callable<Integer> {
         return complete ? ExitCode.OK : ExitCode.SOFTWARE;
     }
 
+    private HttpApi http(Server server, Network network) {
+        return new HttpApi(server, network.httpThreads(), Duration.ofSeconds(options.timeoutSeconds));
+    }
+
     /** Logs in and connects to each member. If that fails, it returns nothing, and the table has the reason. */
     private Optional<Target> reach(Server server, List<ProcessHandle> named, Network network, Table table)
             throws InterruptedException, IOException {
-        HttpApi http = new HttpApi(server, network.httpThreads(), Duration.ofSeconds(options.timeoutSeconds));
         Target target;
         try {
-            target = target(clientOptions.loggedIn(server, http), named, network, table);
+            target = target(clientOptions.loggedIn(server, http(server, network)), named, network, table);
         } catch (BenchmarkException e) {
             show(server.name() + ": " + CONNECTING + " failed: " + e.getMessage());
             table.enter(CONNECTING);

@@ -61,7 +61,7 @@ final class CallsTrial implements Trial {
         if (options.makes(Call.HTTP_QUERY) && !floor) {
             Fingerprint small = Fingerprint.ofRange(0, SMALL);
             throughput.measure(
-                    "HTTP query of 10",
+                    httpRow("query of 10"),
                     calls / 2,
                     i -> http.query(i, queried(SMALL)).thenAccept(list -> check(list, small)));
         }
@@ -70,17 +70,22 @@ final class CallsTrial implements Trial {
         }
     }
 
+    /** Names the API, so that figures of different ones never share a row. */
+    private String httpRow(String call) {
+        return "HTTP " + target.server().clients().api() + " " + call;
+    }
+
     private void writeOverHttp(Throughput throughput) throws InterruptedException {
         int instances = httpInstances();
         http.useNextPort();
         httpInstancesRemain = true;
         throughput.measure(
-                "HTTP register",
+                httpRow("register"),
                 instances,
                 i -> http.register(i, service("h", i), i),
                 () -> untilListed("h", instances - 1, instances, true));
         throughput.measure(
-                "HTTP heartbeat", calls / 2, i -> http.heartbeat(i, service("h", i % instances), i % instances));
+                httpRow("heartbeat"), calls / 2, i -> http.heartbeat(i, service("h", i % instances), i % instances));
         untilListed("h", 0, instances, true);
         deregisterOverHttp(clients);
         untilListed("h", 0, instances, false);
@@ -118,7 +123,9 @@ final class CallsTrial implements Trial {
         throughput.measure(
                 row,
                 count,
-                i -> connection(i).call(request).thenAccept(list -> check(InstanceList.scan(list), expected)));
+                i -> connection(i)
+                        .call(request)
+                        .thenAccept(list -> check(InstanceList.scan(list).fingerprint(), expected)));
         if (throughput.measured()) {
             target.report(
                     row + ": response on the wire (bytes)",
@@ -146,10 +153,9 @@ final class CallsTrial implements Trial {
                         : Fingerprint.EMPTY);
     }
 
-    private static void check(InstanceList list, Fingerprint expected) {
-        if (!list.fingerprint().equals(expected)) {
-            throw new BenchmarkException(
-                    "a query returned " + list.fingerprint().insteadOf(expected));
+    private static void check(Fingerprint listed, Fingerprint expected) {
+        if (!listed.equals(expected)) {
+            throw new BenchmarkException("a query returned " + listed.insteadOf(expected));
         }
     }
 

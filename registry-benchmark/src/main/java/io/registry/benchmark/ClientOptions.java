@@ -3,8 +3,12 @@ package io.registry.benchmark;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** How the clients of each server log in, and what they accept. No message repeats a password or a token. */
@@ -39,6 +43,13 @@ final class ClientOptions {
             paramLabel = "NAME",
             description = "do not tell a server that its gRPC clients accept gzip, as the SDK does")
     private List<String> uncompressed = new ArrayList<>();
+
+    @Option(
+            names = "--http-api",
+            paramLabel = "VERSION",
+            description = "${COMPLETION-CANDIDATES}: the API for the logins and HTTP calls at all servers (default: the"
+                    + " first that all have, or else each server's own)")
+    private @Nullable Api api;
 
     /** @throws IllegalArgumentException if an option is malformed, or names none of the servers */
     void check(List<String> servers) {
@@ -87,7 +98,23 @@ final class ClientOptions {
                 of(name, tokens).orElse(""),
                 loginEach.contains(name) ? of(name, logins).orElseThrow() : "",
                 !uncompressed.contains(name),
+                api == null ? Api.V1 : api,
                 of(name, trusted).map(Tls::trusting).orElse(null)));
+    }
+
+    /** Chooses the API of each server, unless the user has. A server whose HTTP port the run does not need is not asked. */
+    List<Server> withApis(List<Server> servers, boolean callsOverHttp, Function<Server, HttpApi> http) {
+        if (api != null) {
+            return servers;
+        }
+        Map<String, Set<Api>> offered = servers.stream()
+                .filter(server -> callsOverHttp || of(server.name(), logins).isPresent())
+                .collect(Collectors.toMap(
+                        Server::name, server -> http.apply(server).offered()));
+        return servers.stream()
+                .map(server -> server.calledWith(server.clients()
+                        .withApi(Api.choose(offered.getOrDefault(server.name(), Set.of()), offered.values()))))
+                .toList();
     }
 
     /** Logs in, if the server has a login. */

@@ -10,6 +10,8 @@ import java.net.Proxy;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.time.Duration;
+import java.util.EnumSet;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -19,13 +21,17 @@ import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
-/** The calls of the v1 HTTP API, over connections that are kept alive. */
+/** The calls of a server's HTTP {@link Api}, over connections that are kept alive. */
 final class HttpApi {
 
     private static final String METADATA = URLEncoder.encode(Requests.METADATA, UTF_8);
     private static final Pattern TOKEN = Pattern.compile("\"accessToken\":\"([^\"]+)\"");
 
+    /** Not found, gone, and not implemented. */
+    private static final Set<Integer> ABSENT = Set.of(404, 410, 501);
+
     private final Server server;
+    private final Api api;
     private final Executor threads;
     private final int timeoutMillis;
     private final @Nullable SSLSocketFactory sockets;
@@ -33,10 +39,28 @@ final class HttpApi {
 
     HttpApi(Server server, Executor threads, Duration timeout) {
         this.server = server;
+        this.api = server.clients().api();
         this.threads = threads;
         this.timeoutMillis = Math.toIntExact(timeout.toMillis());
         Tls tls = server.clients().tls();
         this.sockets = tls == null ? null : tls.newSocketFactory();
+    }
+
+    /** Asks each API for a list, without a service or a token. One that refuses this exists. */
+    Set<Api> offered() {
+        Set<Api> offered = EnumSet.noneOf(Api.class);
+        try {
+            for (Api each : Api.values()) {
+                HttpURLConnection http = request("GET", url(0, each.instancePath + "/list"));
+                if (!ABSENT.contains(http.getResponseCode())) {
+                    offered.add(each);
+                }
+                http.disconnect();
+            }
+            return offered;
+        } catch (IOException unreachable) {
+            return Set.of();
+        }
     }
 
     /**
@@ -53,7 +77,7 @@ final class HttpApi {
         String password = login.substring(user.length() + 1);
         String form = "username=" + URLEncoder.encode(user, UTF_8) + "&password=" + URLEncoder.encode(password, UTF_8);
         try {
-            HttpURLConnection http = request("POST", url(member, "/auth/users/login"));
+            HttpURLConnection http = request("POST", url(member, api.loginPath));
             http.setRequestProperty("Connection", "close");
             http.setDoOutput(true);
             try (OutputStream out = http.getOutputStream()) {
@@ -70,8 +94,8 @@ final class HttpApi {
         }
     }
 
-    CompletableFuture<InstanceList> query(int member, String service) {
-        return call(member, "GET", "/list" + of(service)).thenApply(json -> InstanceList.scan(json, 0, json.length));
+    CompletableFuture<Fingerprint> query(int member, String service) {
+        return call(member, "GET", "/list" + of(service)).thenApply(InstanceList::fingerprintOf);
     }
 
     CompletableFuture<?> register(int member, String service, int instance) {
@@ -84,16 +108,26 @@ final class HttpApi {
 
     /** Sends a light beat, which names the instance without describing it. */
     CompletableFuture<?> heartbeat(int member, String service, int instance) {
-        return call(member, "PUT", "/beat" + of(service, instance)).thenAccept(body -> {
+        return switch (api) {
+            case V1 -> accepted(call(member, "PUT", "/beat" + of(service, instance)), "\"code\":10200");
+            case V3 -> accepted(call(member, "POST", of(service, instance) + "&heartBeat=true"), "\"code\":0");
+        };
+    }
+
+    private static CompletableFuture<?> accepted(CompletableFuture<byte[]> beat, String success) {
+        return beat.thenAccept(body -> {
             String json = new String(body, UTF_8);
-            if (!json.contains("\"code\":10200")) {
+            if (!json.contains(success)) {
                 throw new BenchmarkException("the heartbeat of a registered instance was rejected: " + json);
             }
         });
     }
 
-    private static String of(String service) {
-        return "?namespaceId=public&serviceName=" + Requests.GROUP + "%40%40" + service;
+    private String of(String service) {
+        return switch (api) {
+            case V1 -> "?namespaceId=public&serviceName=" + Requests.GROUP + "%40%40" + service;
+            case V3 -> "?namespaceId=public&groupName=" + Requests.GROUP + "&serviceName=" + service;
+        };
     }
 
     private String of(String service, int instance) {
@@ -102,7 +136,7 @@ final class HttpApi {
     }
 
     private CompletableFuture<byte[]> call(int member, String method, String rest) {
-        String url = url(member, "/ns/instance" + rest);
+        String url = url(member, api.instancePath + rest);
         return CompletableFuture.supplyAsync(
                 () -> {
                     try {
@@ -121,8 +155,7 @@ final class HttpApi {
     }
 
     private String url(int member, String path) {
-        return (sockets == null ? "http://" : "https://") + server.authorityOf(server.member(member)) + "/nacos/v1"
-                + path;
+        return (sockets == null ? "http://" : "https://") + server.authorityOf(server.member(member)) + "/nacos" + path;
     }
 
     private HttpURLConnection request(String method, String url) throws IOException {

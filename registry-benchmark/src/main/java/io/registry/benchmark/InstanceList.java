@@ -56,6 +56,15 @@ record InstanceList(long lastRefTime, Fingerprint fingerprint, List<Integer> pro
         return new InstanceList(numberAt(json, timeAt, to), new Fingerprint(count, sum), List.copyOf(probes));
     }
 
+    /** For a response over HTTP, which in v3 has no timestamp. */
+    static Fingerprint fingerprintOf(byte[] json) {
+        Fingerprint listed = Fingerprint.EMPTY;
+        for (int at = IP.after(json, 0, json.length); at >= 0; at = IP.after(json, at, json.length)) {
+            listed = listed.with(instanceAt(json, at, json.length));
+        }
+        return listed;
+    }
+
     private static int instanceAt(byte[] json, int from, int to) {
         int address = 0;
         int octet = 0;

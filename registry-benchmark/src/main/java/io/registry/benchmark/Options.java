@@ -215,6 +215,9 @@ final class Options {
                 throw new IllegalArgumentException(option + " (expected: only with the scenario calls)");
             }
         }
+        if (given.test("--http-api") && !callsOverHttp() && !given.test("--login")) {
+            throw new IllegalArgumentException("--http-api (expected: only with calls over HTTP, or with --login)");
+        }
         if (given.test("--login-each") && !runs(ESTATE, MEMORY, DUBBO)) {
             throw new IllegalArgumentException(
                     "--login-each (expected: only with the scenario estate, memory or dubbo)");
@@ -234,6 +237,10 @@ final class Options {
 
     boolean makes(Call call) {
         return only.isEmpty() || only.contains(call);
+    }
+
+    boolean callsOverHttp() {
+        return runs(CALLS) && (makes(Call.HTTP_QUERY) || makes(Call.HTTP_REGISTER));
     }
 
     /** Returns whether any of the scenarios is chosen. */

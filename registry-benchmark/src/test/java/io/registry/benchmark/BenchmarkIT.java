@@ -48,6 +48,20 @@ class BenchmarkIT {
     }
 
     @Test
+    void theCallsOverHttpGiveFiguresInV3Too(@TempDir Path directory) throws Exception {
+        try (Registry registry = started()) {
+            Outcome outcome = run(
+                    "--scenarios calls,memory --only http-query,http-register --http-api v3 --warm-up 0 --rounds 1"
+                            + " --calls 40 --apps 2 --services 1 --follows 1 --idle-seconds 1 --processes 2",
+                    registry,
+                    directory);
+
+            assertThat(outcome.exitCode()).as(outcome.err()).isZero();
+            assertThat(outcome.row("HTTP v3")).hasSize(6).allMatch(cell -> cell.matches("[\\d,.]+"));
+        }
+    }
+
+    @Test
     void dubbosProcessesStartAndAreReplacedWithoutAFailedCall(@TempDir Path directory) throws Exception {
         try (Registry registry = started()) {
             Outcome outcome = run(

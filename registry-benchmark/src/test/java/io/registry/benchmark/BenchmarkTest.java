@@ -30,6 +30,7 @@ class BenchmarkTest {
             --scenarios dubbo --dubbo-interfaces 2 | --dubbo-references: 20 (expected: 0..8)
             --scenarios all           | --scenarios
             --scenarios push --floor  | --floor (expected: only with the scenario calls)
+            --scenarios push --http-api v3 | --http-api (expected: only with calls over HTTP, or with --login)
             --login faulty=secret     | --login: *** (expected: NAME=USER:PASSWORD
             --login faulty=a:b --token faulty=c | --token: *** (expected: NAME=TOKEN
             --no-gzip other           | --no-gzip: other (expected: the name of a server)

@@ -2,6 +2,7 @@ package io.registry.benchmark;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.sun.net.httpserver.HttpServer;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -13,6 +14,7 @@ import io.registry.proto.envelope.Envelope;
 import io.registry.proto.envelope.Methods;
 import io.registry.proto.envelope.OutboundEnvelope;
 import java.io.IOException;
+import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Map;
@@ -59,7 +61,21 @@ final class FaultyServer implements AutoCloseable {
                 .start();
     }
 
-    /** Only the gRPC port is open, so this serves no scenario that uses HTTP. */
+    /** Also starts {@code http}. The system chooses the gRPC port, and the HTTP port that belongs to it may be taken. */
+    static FaultyServer beside(HttpServer http, Fault fault, ServerCredentials credentials) throws IOException {
+        while (true) {
+            FaultyServer server = new FaultyServer(fault, credentials);
+            try {
+                http.bind(new InetSocketAddress(InetAddress.getAllByName("127.0.0.1")[0], server.httpPort()), 0);
+                http.start();
+                return server;
+            } catch (BindException taken) {
+                server.close();
+            }
+        }
+    }
+
+    /** Only {@link #beside} opens the HTTP port. */
     String argument() {
         return "faulty=127.0.0.1:" + httpPort();
     }

@@ -7,10 +7,6 @@ import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import io.grpc.TlsServerCredentials;
 import io.registry.benchmark.FaultyServer.Fault;
-import java.io.IOException;
-import java.net.BindException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
@@ -33,7 +29,10 @@ class SecuredServerTest {
         Path certificate = directory.resolve("server.pem");
         KeyManager[] keys = selfSigned(certificate);
         HttpsServer logins = logins(keys);
-        try (FaultyServer server = startBeside(logins, keys)) {
+        try (FaultyServer server = FaultyServer.beside(
+                logins,
+                Fault.CONSTANT_LISTS,
+                TlsServerCredentials.newBuilder().keyManager(keys).build())) {
             Outcome outcome = Outcome.of("--scenarios memory --warm-up 0 --apps 10 --services 1 --follows 1"
                     + " --idle-seconds 1 --login faulty=a:b --login-each faulty --tls faulty=" + certificate + " "
                     + server.argument());
@@ -44,22 +43,6 @@ class SecuredServerTest {
             }
         } finally {
             logins.stop(0);
-        }
-    }
-
-    /** The system chooses the gRPC port, and the HTTP port that belongs to it may be taken. */
-    private static FaultyServer startBeside(HttpsServer logins, KeyManager[] keys) throws IOException {
-        while (true) {
-            FaultyServer server = new FaultyServer(
-                    Fault.CONSTANT_LISTS,
-                    TlsServerCredentials.newBuilder().keyManager(keys).build());
-            try {
-                logins.bind(new InetSocketAddress(InetAddress.getAllByName("127.0.0.1")[0], server.httpPort()), 0);
-                logins.start();
-                return server;
-            } catch (BindException taken) {
-                server.close();
-            }
         }
     }
 
