@@ -208,7 +208,10 @@ public record ConfigClient(RemoteServer server, int pageSize) {
     public Optional<Entry> release(ConfigKey key, String name, boolean consistent)
             throws RemoteException, InterruptedException {
         Call call = about("GET", GRAY, key).with("grayName", name).with("consistent", consistent);
-        return server.call(call).valueStream().map(Entry::new).findFirst();
+        // A server of 2.0.0 answers with a list. That goes in 2.2.0.
+        return Optional.ofNullable(server.find(call))
+                .map(row -> row.isArray() ? row.get(0) : row)
+                .map(Entry::new);
     }
 
     public Call releaseChange(ConfigKey key, GrayRule rule, @Nullable String md5) {
