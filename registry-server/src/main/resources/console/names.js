@@ -14,7 +14,7 @@ const RULES = {
   'group-name': upTo(128, /^[\w:.-]+$/),
   'cluster-name': upTo(64, /^[A-Za-z\d-]+$/),
   'data-id': upTo(256, /^(?!\.\.?$)[\w:.-]+$/),
-  'gray-name': upTo(64, /^[\w:.-]+$/),
+  'gray-name': upTo(128, /^[\p{L}\p{Nd}_:.-]+$/u),
   'zone-name': upTo(64, /^[A-Za-z\d][\w:.-]*$/),
   'account-name': upTo(64, new RegExp(`^[^${BLANK}"\\\\]+$`, 'u')),
   'token-name': upTo(64, /^[\p{L}\p{N}._ -]+$/u),

@@ -64,7 +64,7 @@ const GRAY = {'POST.config': 'PUT.gray', 'DELETE.config': 'DELETE.gray'};
 /** Returns an unknown call as it is. @param {string} call @param {boolean} [gray] Whether it has named a gray release. */
 export function callName(call, gray) {
   const kind = REQUESTS[call] ?? classify(call);
-  const [method = '', topic = ''] = ((gray && GRAY[kind]) || kind).split('.');
+  const [method = '', topic = ''] = ((gray && GRAY[kind]) || kind.replace('POST.gray', 'PUT.gray')).split('.');
   const [verb, noun] = [term('verb', method, ''), term('topic', topic, '')];
   return term('call', `${method}.${topic}`, verb && noun ? t('verbAndNoun', verb, noun) : call);
 }

@@ -40,14 +40,16 @@ export function ruleText(rule) {
 /** A version has its rule as Nacos writes it. @param {string} extInfo @returns {Rule} */
 export function recordedRule(extInfo) {
   const {type, expr} = JSON.parse(JSON.parse(extInfo).gray_rule);
-  return type === 'tag' ? {labels: `Vipserver-Tag=${expr}`} : {[type === 'beta' ? 'addresses' : type]: expr};
+  if (type === 'tag') return {labels: `Vipserver-Tag=${expr}`};
+  return type === 'tagv2' ? {labels: expr} : {[type === 'beta' ? 'addresses' : type]: expr};
 }
 
 /** Behind a load balancer, a read may reach a member that lags. @param {Key} key */
 const reading = key => ({...entryKey(key), grayName: key.grayName, consistent: true});
 
-/** @param {Result<GrayText[]>} result @returns {Result<GrayText | null>} */
-const only = ({data, failure}) => ({data: data && (data[0] ?? null), failure});
+/** A member of 2.0.0 answers with a list. @param {Result<GrayText | GrayText[]>} result @returns {Result<GrayText | null>} */
+const only = ({data, failure}) =>
+  failure?.kind === 'no-release' ? {data: null} : {data: Array.isArray(data) ? (data[0] ?? null) : data, failure};
 
 /** Returns null as the data of a release that has ended. @param {Key} key With its `grayName`. */
 export const readRelease = async key => only(await get(PATH, reading(key)));

@@ -30,7 +30,7 @@
  * @typedef {{
  *   'admin/cs/config': Entry,
  *   'admin/cs/config/listeners': Listeners,
- *   'admin/cs/config/gray': GrayText[],
+ *   'admin/cs/config/gray': GrayText | GrayText[],
  *   'admin/cs/config/gray/list': Page<Omit<GrayText, 'content'>>,
  *   'admin/cs/history': Change & {content: string, encryptedDataKey: string},
  *   'admin/cs/history/list': Page<Change>,

@@ -122,7 +122,7 @@ export default {
   'error.port': 'A port is a whole number from 0 to 65535.',
   'error.data-id':
     'A data id cannot be "." or "..", and has at most 256 characters: A to Z, a to z, digits and any of - _ : .',
-  'error.gray-name': 'The name of a gray release has at most 64 characters: A to Z, a to z, digits and any of - _ : .',
+  'error.gray-name': 'The name of a gray release has at most 128 characters: letters, digits and any of - _ : .',
   'error.zone-name':
     'The name of a zone starts with a letter or digit, and has at most 64 characters: A to Z, a to z, digits and any of - _ : .',
 

@@ -15,6 +15,9 @@ public final class AccountChecks {
     /** Each step of the cost doubles the time of a login, which anybody can make the server try. Nacos uses 10. */
     private static final Pattern BCRYPT = Pattern.compile("\\$2[aby]\\$(0[4-9]|1[0-2])\\$[./A-Za-z0-9]{53}");
 
+    /** Set-up scripts for Nacos 3 grant these types beside the others. Here they grant nothing. */
+    private static final Pattern AI_OR_LOCK = Pattern.compile("[^:/]*:[^/]+:(ai|lock)/.+");
+
     private AccountChecks() {}
 
     /** Computes a hash, so it must not run on the loop. */
@@ -34,9 +37,13 @@ public final class AccountChecks {
 
     public static void checkPermission(String resource, String action) {
         String why = PermissionPattern.of(resource, action).whyUseless();
-        if (why != null) {
+        if (why != null && !isAiOrLock(resource)) {
             throw Fault.USELESS_PERMISSION.invalid("resource: " + resource + " can match nothing: " + why, resource);
         }
+    }
+
+    static boolean isAiOrLock(String resource) {
+        return AI_OR_LOCK.matcher(resource).matches();
     }
 
     /** Returns whether a permission is well-formed, but no call can ever need it. */

@@ -287,7 +287,7 @@ final class ChangeStreams {
             }
             return response;
         } catch (RejectedRequest e) {
-            return e.response();
+            return e.response(NacosDialect.V3);
         } catch (RegistryException e) {
             return NacosDialect.V3.error(e);
         } catch (RuntimeException e) {

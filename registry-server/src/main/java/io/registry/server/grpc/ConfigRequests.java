@@ -22,6 +22,7 @@ import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigTexts;
 import io.registry.server.core.model.config.GrayClient;
 import io.registry.server.core.model.config.GrayRule;
+import io.registry.server.core.model.config.TwoWrites;
 import io.registry.server.core.push.ConfigListenerView;
 import io.registry.server.core.push.ConfigListeners;
 import io.registry.server.core.push.ConfigListeners.Named;
@@ -88,7 +89,8 @@ public final class ConfigRequests {
                 publish.additions().getOrDefault("encryptedDataKey", ""),
                 addition(publish, "appName"),
                 addition(publish, "desc"),
-                tags == null ? null : ConfigOperator.tags(tags));
+                tags == null ? null : ConfigOperator.tags(tags),
+                message(publish));
         // The write may wait, and must not keep the request with all its unknown additions meanwhile.
         String answerType = publish.answerType();
         String casMd5 = publish.casMd5();
@@ -106,6 +108,16 @@ public final class ConfigRequests {
                                 caller,
                                 key + " " + rule.brief(),
                                 configuration.gray().publish(caller.origin(), key, rule, draft, casMd5)));
+    }
+
+    private static String message(ConfigRequest.Publish publish) {
+        String message = Objects.requireNonNullElse(addition(publish, "changeMessage"), "");
+        if (TwoWrites.isMarked(message)) {
+            throw new RegistryException(
+                    ErrorCode.INVALID_PARAMETER,
+                    "changeMessage: " + UntrustedText.truncate(message) + " (expected: " + TwoWrites.UNMARKED + ")");
+        }
+        return message;
     }
 
     /** Returns null for a blank one: some SDKs send an empty string for what their caller has not named. */

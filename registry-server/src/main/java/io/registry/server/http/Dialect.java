@@ -63,6 +63,11 @@ public interface Dialect {
         return ErrorPage.of(400, message, uri);
     }
 
+    /** Returns the response for a parameter that fails one of Nacos's format checks. */
+    default Response malformed(String message) {
+        return Response.malformed(message);
+    }
+
     /** Returns the response for a denied call; {@code known} tells whether the caller is authenticated. */
     default Response denied(String uri, boolean known, String why) {
         return error(ErrorCode.FORBIDDEN, why);

@@ -60,6 +60,7 @@ final class HttpErrors {
             case NAMESPACE_NOT_FOUND -> ResultBody.Code.NAMESPACE_NOT_FOUND;
             case NAMESPACE_EXISTS -> ResultBody.Code.NAMESPACE_EXISTS;
             case NAMESPACE_IN_USE -> ResultBody.Code.NAMESPACE_ILLEGAL;
+            case FORBIDDEN -> ResultBody.Code.ACCESS_DENIED;
             case ILLEGAL_STATE -> ResultBody.Code.ILLEGAL_STATE;
             case KIND_MISMATCH,
                     HEALTH_CHECK_WORKING,
@@ -69,7 +70,6 @@ final class HttpErrors {
                     NOT_READY,
                     NO_LEADER,
                     STORAGE,
-                    FORBIDDEN,
                     UNREACHABLE,
                     UNSUPPORTED,
                     INTERNAL -> ResultBody.Code.SERVER_ERROR;

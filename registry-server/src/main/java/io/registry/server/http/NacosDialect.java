@@ -1,6 +1,7 @@
 package io.registry.server.http;
 
 import io.registry.api.error.ErrorCode;
+import io.registry.server.codec.UntrustedText;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -69,7 +70,7 @@ public enum NacosDialect implements Dialect {
     },
     /** Errors in the envelope of {@link ResultBody}. */
     V2,
-    /** Like {@link #V2}, with other texts for denials and unknown paths. */
+    /** Like {@link #V2}, but denials and format errors have the envelope too. */
     V3 {
         @Override
         public Response unknown(String method, String uri, Set<String> allowed) {
@@ -80,7 +81,13 @@ public enum NacosDialect implements Dialect {
 
         @Override
         public Response denied(String uri, boolean known, String why) {
-            return super.denied(uri, known, "Code: " + (known ? 403 : 401) + ", Message: " + why + ".");
+            String text = "Code: " + (known ? 403 : 401) + ", Message: " + why + ".";
+            return error(403, ErrorCode.FORBIDDEN, UntrustedText.truncate(text));
+        }
+
+        @Override
+        public Response malformed(String message) {
+            return error(400, ErrorCode.INVALID_PARAMETER, message);
         }
     };
 

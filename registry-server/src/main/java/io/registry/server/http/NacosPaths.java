@@ -40,11 +40,17 @@ public final class NacosPaths {
 
     /** Clients then try another member, where listeners hear of changes. */
     private @Nullable Response configuration(String method, String uri, String path) {
-        return readiness.staleness().isBehind() ? Response.bare(503, refusal("DOWN")) : data(method, uri, path);
+        return readiness.staleness().isBehind() ? unavailable(path, "DOWN") : data(method, uri, path);
     }
 
     private @Nullable Response data(String method, String uri, String path) {
-        return readiness.awaitsRestore() ? Response.bare(503, refusal("STARTING")) : null;
+        return readiness.awaitsRestore() ? unavailable(path, "STARTING") : null;
+    }
+
+    private static Response unavailable(String path, String status) {
+        return path.startsWith("/v3/")
+                ? ResultBody.error(503, ResultBody.Code.SERVER_ERROR, refusal(status))
+                : Response.bare(503, refusal(status));
     }
 
     private @Nullable Response namingV1(String method, String uri, String path) {

@@ -19,6 +19,7 @@ public final class ResultBody {
         CONFLICT(20005, "resource conflict"),
         TOO_MANY_GRAY_RELEASES(20010, "config gray version version over max count"),
         GRAY_RULE(20011, "config gray rule format invalid"),
+        GRAY_VERSION(20012, "config gray rule version invalid"),
         WEIGHT(21001, "weight error"),
         METADATA(21002, "instance metadata error"),
         /** A heartbeat for an unknown instance. */
@@ -36,7 +37,9 @@ public final class ResultBody {
         NAMESPACE_EXISTS(22002, "namespace already exist"),
         /** An unknown state, or a call that the current state forbids. */
         ILLEGAL_STATE(23000, "illegal state"),
-        SERVER_ERROR(30000, "server error");
+        SERVER_ERROR(30000, "server error"),
+        /** A clone has copied nothing. */
+        DATA_EMPTY(100005, "Imported file data is empty");
 
         private final int number;
         private final String message;
@@ -53,6 +56,9 @@ public final class ResultBody {
     private static final byte[] NOTHING = new byte[0];
 
     public static final Response OK = success(new Utf8Json(8).value("ok"));
+
+    /** A success whose data is null. */
+    public static final Response NULL = success(new Utf8Json(4).value((String) null));
 
     private ResultBody() {}
 
@@ -85,6 +91,11 @@ public final class ResultBody {
 
     public static Response error(int status, Code code, String message, @Nullable String detail) {
         return error(status, begin(code, message).field("data", detail));
+    }
+
+    /** Returns an error with the code's default message, whose data is a record. */
+    public static Response refusal(int status, Code code, Record data) {
+        return refusal(status, code, code.message, data);
     }
 
     /** Returns an error whose data is a record. */

@@ -118,8 +118,8 @@ class AccountOperatorTest {
         accounts.grant(kept);
         log.become(LateLog.Manner.WAITING);
 
-        CompletionStage<Void> first = accounts.unbind("shared", "alice");
-        CompletionStage<Void> second = accounts.unbind("shared", "bob");
+        CompletionStage<Boolean> first = accounts.unbind("shared", "alice");
+        CompletionStage<Boolean> second = accounts.unbind("shared", "bob");
         for (int i = 0; i < 4; i++) {
             log.commit(0);
         }
@@ -140,7 +140,7 @@ class AccountOperatorTest {
         log.become(LateLog.Manner.WAITING);
         CompletionStage<Void> first = accounts.delete("alice");
         CompletionStage<Void> deleted = accounts.delete("bob");
-        CompletionStage<Void> demoted = accounts.unbind("ROLE_ADMIN", "bob");
+        CompletionStage<Boolean> demoted = accounts.unbind("ROLE_ADMIN", "bob");
 
         log.commit(0);
         log.commit(0);
@@ -176,7 +176,7 @@ class AccountOperatorTest {
         accounts.bind("single", "bob");
         log.become(LateLog.Manner.WAITING);
         CompletionStage<Void> granted = accounts.grant(new Permission("single", "prod:*:*", "rw"));
-        CompletionStage<Void> taken = accounts.unbind("single", "bob");
+        CompletionStage<Boolean> taken = accounts.unbind("single", "bob");
 
         log.commit(1);
         log.commit(0);
@@ -201,8 +201,8 @@ class AccountOperatorTest {
         assertThat(accounts.accounts().permissions()).isEmpty();
     }
 
-    private static AbstractThrowableAssert<?, ? extends Throwable> assertRefused(CompletionStage<Void> stage) {
-        CompletableFuture<Void> answer = stage.toCompletableFuture();
+    private static AbstractThrowableAssert<?, ? extends Throwable> assertRefused(CompletionStage<?> stage) {
+        CompletableFuture<?> answer = stage.toCompletableFuture();
         assertThat(answer).isDone();
         return assertThatThrownBy(answer::join).cause();
     }

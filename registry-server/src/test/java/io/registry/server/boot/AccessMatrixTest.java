@@ -234,7 +234,11 @@ class AccessMatrixTest {
             if (why != null) {
                 return status == 403
                         && answer.body().contains(why)
-                        && answer.body().contains("\"Forbidden\"");
+                        && answer.body()
+                                .contains(
+                                        answer.uri().getPath().startsWith("/nacos/v3/")
+                                                ? "{\"code\":10001,"
+                                                : "\"Forbidden\"");
             }
             return row.status() == 0 ? status < 500 && status != 401 && status != 403 : status == row.status();
         }

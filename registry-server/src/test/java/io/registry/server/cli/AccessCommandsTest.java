@@ -249,6 +249,7 @@ class AccessCommandsTest {
             user delete kep                              | NAME: kep (expected:
             role assign keepers nobody                   | nobody
             role unassign keeper kept                    | role: keeper (expected:
+            role unassign keepers kep                    | nothing was removed: kep is no user
             permission grant keepers r                   | RESOURCE
             permission grant keepers read a:*:*          | read
             permission grant keepers r a:*:* malformed   | malformed

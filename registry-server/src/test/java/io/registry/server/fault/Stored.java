@@ -111,11 +111,13 @@ enum Stored {
         String shown(Function<Request, Answer> member, int object) {
             String plain = CONFIGURATION.shown(member, object);
             Answer releases = member.apply(read(object));
-            if (plain == null || releases.status() != 200) {
+            boolean absent = releases.status() == 404;
+            if (plain == null || !absent && releases.status() != 200) {
                 return null;
             }
-            JsonNode release = releases.data().path(0);
-            return (release.isMissingNode()
+            // A member of 2.0.0 answers with a list.
+            JsonNode release = releases.data().isArray() ? releases.data().path(0) : releases.data();
+            return (absent || release.isMissingNode()
                             ? Texts.only(plain)
                             : new Texts(
                                     plain,
@@ -339,7 +341,7 @@ enum Stored {
     },
 
     /** The state is whether it is an administrator. */
-    EXTERNAL_USER("/v3/auth/role", "already bound|not found!|one that .* has") {
+    EXTERNAL_USER("/v3/auth/role", "already bound|not found!|one that .* has|nothing was removed") {
         @Override
         Write write(int object, int value, String presumed, Random random) {
             if (!removes(presumed, random)) {

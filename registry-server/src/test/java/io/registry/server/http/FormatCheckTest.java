@@ -19,10 +19,12 @@ class FormatCheckTest {
         assertThatThrownBy(() -> check("/v1/ns/instance", query, NacosDialect.NAMING_V1))
                 .as(query)
                 .isInstanceOfSatisfying(RejectedRequest.class, e -> {
-                    assertThat(e.response())
+                    assertThat(e.response(NacosDialect.V1))
                             .extracting(Response::status, Response::contentType)
                             .containsExactly(400, null);
-                    assertThat(e.response().body()).startsWith(text).endsWith("\r\n");
+                    assertThat(e.response(NacosDialect.V1).body())
+                            .startsWith(text)
+                            .endsWith("\r\n");
                 });
     }
 

@@ -210,7 +210,8 @@ final class OpenApiDocument {
             return;
         }
         if (route.access().rule().need() != Rule.Need.NOTHING && route.mount().dialect() instanceof NacosDialect) {
-            responses.putObject("403").put("$ref", "#/components/responses/Denied");
+            String denial = route.mount().dialect() == NacosDialect.V3 ? "DeniedV3" : "Denied";
+            responses.putObject("403").put("$ref", "#/components/responses/" + denial);
         }
         String type = route.dialect().error(ErrorCode.INVALID_PARAMETER, "").contentType();
         responses

@@ -22,7 +22,7 @@ public final class GrayRules {
     private static final int SHOWN_MAX = 64;
     private static final int CONDITIONS_MAX = 16;
 
-    private static final Pattern NAME = Pattern.compile("[\\w.:-]{1,64}");
+    private static final Pattern NAME = Pattern.compile("[\\p{L}\\p{Nd}_.:-]{1,128}");
     private static final Pattern TAG = Pattern.compile("[\\w.:-]{1,16}");
     private static final Pattern LABEL = Pattern.compile("[\\w.-]{1,128}");
 
@@ -36,7 +36,7 @@ public final class GrayRules {
 
     /** Returns its argument. */
     public static String name(String name) {
-        return matching("grayName", name, NAME, "up to 64 letters, digits, -, _, : and .");
+        return matching("grayName", name, NAME, "up to 128 letters, digits, -, _, : and .");
     }
 
     /** Returns the rule in its stored spelling. Nacos's names take only the rules that they have there. */

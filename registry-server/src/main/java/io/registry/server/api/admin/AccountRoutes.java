@@ -288,13 +288,15 @@ final class AccountRoutes {
     }
 
     private Operation unbindOperation(Version version) {
-        return version.write("Takes a role from a user.", this::unbind).params(ROLE, USER);
+        return version.write("Takes a role from a user. Succeeds if the user is absent or has no role.", this::unbind)
+                .params(ROLE, USER);
     }
 
     private String unbind(HttpCall call) {
         String name = call.params().get(USER);
-        call.await(accounts.unbind(call.params().get(ROLE), name));
-        return "delete role of user " + name + " ok!";
+        return call.await(accounts.unbind(call.params().get(ROLE), name))
+                ? "delete role of user " + name + " ok!"
+                : "nothing was removed: " + name + " is no user, or has no role";
     }
 
     private Operation grantOperation(Version version) {
@@ -307,12 +309,16 @@ final class AccountRoutes {
     }
 
     private Operation revokeOperation(Version version) {
-        return version.write("Revokes a permission of a role.", this::revoke).params(PERMISSION);
+        return version.write(
+                        "Revokes a permission of a role. Succeeds if the role is absent or has no permission.",
+                        this::revoke)
+                .params(PERMISSION);
     }
 
     private String revoke(HttpCall call) {
-        call.await(accounts.revoke(call.params().get(PERMISSION)));
-        return "delete permission ok!";
+        return call.await(accounts.revoke(call.params().get(PERMISSION)))
+                ? "delete permission ok!"
+                : "nothing was revoked: the role has no permission of this form, and keeps any others";
     }
 
     private Operation isGrantedOperation() {

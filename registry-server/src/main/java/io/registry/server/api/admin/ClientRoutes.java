@@ -15,6 +15,7 @@ import io.registry.server.core.service.ReferenceTime;
 import io.registry.server.http.Access;
 import io.registry.server.http.Cost;
 import io.registry.server.http.HttpCall;
+import io.registry.server.http.NacosDialect;
 import io.registry.server.http.Operation;
 import io.registry.server.http.PageBody;
 import io.registry.server.http.Param;
@@ -41,9 +42,9 @@ final class ClientRoutes {
             .argument();
     private static final Param.Given<Boolean> AGGREGATION =
             Param.bool("aggregation", "Whether to ask the other members too.").orElse(true);
-    private static final Param.Given<Boolean> EPHEMERAL = Param.bool(
-                    "ephemeral", "Whether to list ephemeral or persistent instances.")
-            .orElse(true);
+    private static final Param<Boolean> EPHEMERAL = Param.bool(
+            "ephemeral",
+            "Whether to list ephemeral or persistent instances. By default v3 lists both, and v2 the ephemeral ones.");
     private static final Param<String> IP = Param.text("ip", "Only entries with this address.");
     private static final Param<Integer> PORT = Param.integer("port", "Only entries with this port.");
     private static final ParamGroup<BiPredicate<String, Integer>> ADDRESS =
@@ -173,12 +174,14 @@ final class ClientRoutes {
 
     private Response publishers(HttpCall call, ClientFormat<?, ?, ?> format) {
         ServiceKey service = call.params().get(ServiceNames.SERVICE_ARGUMENT);
-        boolean ephemeral = call.params().get(EPHEMERAL);
+        Boolean ephemeral = call.params().get(EPHEMERAL);
+        boolean both = ephemeral == null && call.params().dialect() == NacosDialect.V3;
         BiPredicate<String, Integer> wanted = call.params().get(ADDRESS);
         Utf8Json body = new Utf8Json(1024).beginArray();
         for (ClientCatalog.Published published : clients.publishedIn(service)) {
             Instance instance = published.instance();
-            if (instance.ephemeral() == ephemeral && wanted.test(instance.ip(), instance.port())) {
+            if ((both || instance.ephemeral() == Objects.requireNonNullElse(ephemeral, true))
+                    && wanted.test(instance.ip(), instance.port())) {
                 append(body, format.publisher(published.client(), instance), "by ip");
             }
         }

@@ -16,11 +16,14 @@ import io.registry.server.http.HttpCall;
 import io.registry.server.http.Param;
 import io.registry.server.http.ParamGroup;
 import io.registry.server.http.Params;
+import io.registry.server.http.RejectedRequest;
+import io.registry.server.http.ResultBody;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -38,7 +41,8 @@ import tools.jackson.databind.annotation.JsonDeserialize;
  */
 final class ConfigBatches {
     private static final Param<String> TARGET = Param.text(
-                    "targetNamespaceId", "The namespace to clone into; overrides tenant and namespaceId.")
+                    "targetNamespaceId",
+                    "The namespace to clone into; overrides tenant and namespaceId. In the console's call, the latter then names the source.")
             .orBlank();
 
     /** Unlike other calls, a clone has no default namespace: one of the names must be there, even if blank. */
@@ -54,6 +58,14 @@ final class ConfigBatches {
             },
             TARGET,
             ConfigParams.NAMESPACE);
+
+    private static final Param<String> SOURCE = Param.text(
+            "sourceNamespaceId",
+            "The namespace of the originals. With an id from another one, nothing is copied, and the code is 100005.");
+
+    /** The namespace that a clone names as its source, or the empty text. */
+    static final ParamGroup<String> SOURCE_NAMESPACE =
+            ParamGroup.of(params -> Objects.requireNonNullElse(params.get(SOURCE), ""), SOURCE);
 
     /** Concurrent removals share a flush of the log. */
     private static final int PENDING_MAX = 64;
@@ -73,6 +85,8 @@ final class ConfigBatches {
             return new Copy(configId, targetDataId, targetGroupName);
         }
     }
+
+    private record NoCopy(int succCount, String reason) {}
 
     /** Lists show an id as a string, which consoles send back; typed clients send a number. */
     static final class IdReader extends ValueDeserializer<Long> {
@@ -116,6 +130,7 @@ final class ConfigBatches {
         Map<Long, ConfigKey> sources =
                 configuration.keysOf(copies.stream().map(Copy::cfgId).collect(Collectors.toSet()));
         authorizeUnnamed(policy, call, Rule.INSPECT, sources.values());
+        checkSource(source(call), sources.values());
         Map<ConfigKey, ConfigOperator.Draft> drafts = new LinkedHashMap<>();
         // One state, so that a clone has no half of a change set.
         Map<ConfigKey, ConfigEntry> all = configuration.all();
@@ -150,6 +165,29 @@ final class ConfigBatches {
         return drafts;
     }
 
+    /** In the console's call, namespaceId beside targetNamespaceId is the source. */
+    private static String source(HttpCall call) {
+        Params params = call.params();
+        return call.path().startsWith(ConfigRoutes.CONSOLE) && params.has(TARGET)
+                ? Objects.requireNonNullElse(params.either(SOURCE, ConfigParams.NAMESPACE_ID), "")
+                : params.get(SOURCE_NAMESPACE);
+    }
+
+    /** Refuses the whole clone, in the form in which Nacos's clients expect to hear that nothing was copied. */
+    private static void checkSource(String namespace, Collection<ConfigKey> keys) {
+        for (ConfigKey key : keys) {
+            if (!namespace.isEmpty() && !key.namespace().equals(namespace)) {
+                String reason = outside("body", key, namespace).getMessage() + "; nothing was copied";
+                throw new RejectedRequest(ResultBody.refusal(200, ResultBody.Code.DATA_EMPTY, new NoCopy(0, reason)));
+            }
+        }
+    }
+
+    private static RegistryException outside(String parameter, ConfigKey key, String namespace) {
+        return Params.refusal(
+                parameter, key.toString(), "entries of the namespace " + UntrustedText.sanitize(namespace));
+    }
+
     private static String orElse(@Nullable String name, String original) {
         return name == null || name.isBlank() ? original : name.strip();
     }
@@ -171,8 +209,7 @@ final class ConfigBatches {
         boolean named = params.has(ConfigParams.TENANT) || params.has(ConfigParams.NAMESPACE_ID);
         for (ConfigKey key : keys) {
             if (named && !key.namespace().equals(namespace)) {
-                throw Params.refusal(
-                        "ids", key.toString(), "entries of the namespace " + UntrustedText.sanitize(namespace));
+                throw outside("ids", key, namespace);
             }
         }
         for (int done = 0; done < keys.size(); done += PENDING_MAX) {

@@ -39,10 +39,18 @@ final class ConfigCalls {
     static final Param<String> CONTENT =
             Param.text("content", "The text of the entry.").untrimmed().large();
     static final Param<String> TAG = Param.text("tag", "Reads, publishes or removes the gray release of this tag.");
-    static final Param.Given<String> MESSAGE = Param.text(
-                    "message", "The reason for the change, in up to 1,024 characters. The history shows it.")
-            .where(text -> !TwoWrites.isMarked(text), "another beginning, since this one marks a rollback's writes")
-            .orElse("");
+    private static final Param<String> OWN_MESSAGE =
+            message("message", "The reason for the change, in up to 1,024 characters. The history shows it.");
+    private static final Param<String> NACOS_MESSAGE = message(
+                    "changeMessage", "Nacos's name for message. It is not trimmed, and has up to 512 characters.")
+            .untrimmed()
+            .where(text -> text.codePoints().count() <= 512, "at most 512 characters; message takes more");
+    static final ParamGroup<String> MESSAGE = ParamGroup.of(
+            params -> params.sent(NACOS_MESSAGE) == null
+                    ? Objects.requireNonNullElse(params.get(OWN_MESSAGE), "")
+                    : Objects.requireNonNull(params.either(OWN_MESSAGE, NACOS_MESSAGE)),
+            OWN_MESSAGE,
+            NACOS_MESSAGE);
 
     private static final Param<String> CAS = Param.text(
             "casMd5",
@@ -140,6 +148,10 @@ final class ConfigCalls {
         this.record = record;
     }
 
+    private static Param<String> message(String name, String description) {
+        return Param.text(name, description).where(text -> !TwoWrites.isMarked(text), TwoWrites.UNMARKED);
+    }
+
     private static @Nullable String application(Params params) {
         if (!params.get(CLEAR_APPLICATION)) {
             return params.get(APPLICATION);
@@ -187,6 +199,11 @@ final class ConfigCalls {
             throw BETA.refusal(true, "betaIps beside it");
         }
         checkGrayName(call, rule == null ? "" : rule.name());
+        publish(call, key, rule);
+    }
+
+    /** Publishes the base text, or with a rule a gray release. */
+    void publish(HttpCall call, ConfigKey key, @Nullable GrayRule rule) {
         ConfigOperator.Draft draft = draft(call);
         String text = draft.text();
         // Typed clients switch on this code. Version 1 has none, and keeps the message of the core.

@@ -19,7 +19,7 @@ import java.util.function.LongSupplier;
 final class ConfigRoutes {
 
     static final String ADMIN = "/v3/admin/cs/config";
-    private static final String CONSOLE = "/v3/console/cs/config";
+    static final String CONSOLE = "/v3/console/cs/config";
     static final List<String> V3 = List.of(ADMIN, CONSOLE);
 
     private static final String LEFT_OUT =
@@ -73,9 +73,9 @@ final class ConfigRoutes {
                 .get("/searchDetail", lists.listWithTextsOperation());
         routes.under("/v3/client/cs/config", READ).get("", entries.readV3Operation());
         addV3Lists(routes);
-        routes.under(V3, READ)
-                .get("", entries.detailOperation().costing(Cost.SMALL))
-                .with(WRITE)
+        routes.under(ADMIN, READ).get("", entries.detailOperation(Absence.ADMIN));
+        routes.under(CONSOLE, READ).get("", entries.detailOperation(Absence.CONSOLE));
+        routes.under(V3, WRITE)
                 .post("", publish)
                 .delete("", remove)
                 .with(Access.of(Rule.IMPORT, ConfigImport.TARGET).audited(Audit.NONE))

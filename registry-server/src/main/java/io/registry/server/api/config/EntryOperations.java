@@ -134,7 +134,7 @@ final class EntryOperations {
         ConfigParams.catchUpIfAsked(call, calls.configuration());
         ConfigTexts.Served served = serve(call);
         return served == null
-                ? ResultBody.error(200, ResultBody.Code.NOT_FOUND, ConfigAnswers.ABSENT)
+                ? ResultBody.error(200, ResultBody.Code.NOT_FOUND, null)
                 : share(
                         call,
                         served,
@@ -153,18 +153,16 @@ final class EntryOperations {
         return served;
     }
 
-    Operation detailOperation() {
-        return Operation.of("Returns an entry with its details, or code 20004 if it is absent.", this::detail)
+    Operation detailOperation(Absence absence) {
+        return absence.of("an entry with its details", ConfigAnswers.ABSENT, this::detail)
                 .params(ConfigParams.KEY, ConfigParams.CONSISTENT, ConfigCalls.TAG)
                 .returns(EntryRow.class);
     }
 
-    private Response detail(HttpCall call) {
+    private @Nullable Response detail(HttpCall call) {
         ConfigParams.catchUpIfAsked(call, calls.configuration());
         ConfigEntry entry = calls.get(call);
-        return entry == null
-                ? ResultBody.error(404, ResultBody.Code.NOT_FOUND, ConfigAnswers.ABSENT)
-                : encode(entry, () -> RecordJson.success(row(call, entry)));
+        return entry == null ? null : encode(entry, () -> RecordJson.success(row(call, entry)));
     }
 
     Operation catalogOperation() {

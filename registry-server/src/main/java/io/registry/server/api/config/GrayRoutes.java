@@ -4,6 +4,7 @@ import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.auth.AccessPolicy;
 import io.registry.server.core.config.ConfigOperator;
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigTexts;
 import io.registry.server.core.model.config.GrayRelease;
@@ -27,6 +28,7 @@ import io.registry.server.http.Routes;
 import io.registry.server.http.V1Result;
 import io.registry.server.http.Watch;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -70,19 +72,21 @@ final class GrayRoutes {
                 .get("/list", listOperation(), Watch.LOCAL)
                 .with(WRITE)
                 .put("", putOperation())
+                .post("", new NacosGrayPublication(calls).operation())
                 .delete("", Rollbacks.healing(stopOperation()))
                 .post("/promote", promoteOperation());
-        routes.under(ConfigRoutes.V3, READ)
-                .get("/beta", betaOperation().costing(Cost.SMALL))
-                .with(WRITE)
-                .delete("/beta", Rollbacks.refuse(stopBetaOperation()));
+        routes.under(ConfigRoutes.ADMIN, READ).get("/beta", betaOperation(Absence.ADMIN));
+        routes.under(ConfigRoutes.CONSOLE, READ).get("/beta", betaOperation(Absence.CONSOLE));
+        routes.under(ConfigRoutes.V3, WRITE).delete("/beta", Rollbacks.refuse(stopBetaOperation()));
     }
 
     private Operation readOperation() {
         return Operation.of(
-                        "Lists the gray releases of an entry with their texts. A client gets the first that matches it.",
+                        "Returns the gray release of this name with its text, or code 20004. Without grayName, lists all of"
+                                + " the entry; a client gets the first that matches it.",
                         this::read)
                 .params(ConfigParams.KEY, GrayParams.NAME, ConfigParams.CONSISTENT)
+                .returns(GrayRow.class)
                 .returns(GrayRow[].class);
     }
 
@@ -90,9 +94,18 @@ final class GrayRoutes {
         ConfigParams.catchUpIfAsked(call, configuration);
         ConfigTexts texts = configuration.texts(call.params().get(ConfigParams.KEY));
         String name = call.params().get(GrayParams.NAME);
-        List<GrayRelease> releases = texts.gray().all().stream()
-                .filter(each -> name == null || each.name().equals(name))
-                .toList();
+        if (name != null) {
+            Response one = one(texts, name, RecordJson::success);
+            if (one == null) {
+                throw Fault.NO_RELEASE.error(
+                        ErrorCode.NOT_FOUND,
+                        "Config gray version not found. grayName: " + name + " (expected: a gray release of "
+                                + texts.key() + ")",
+                        name);
+            }
+            return one;
+        }
+        List<GrayRelease> releases = texts.gray().all();
         long chars = releases.stream()
                 .mapToLong(each -> each.entry().content().length())
                 .sum();
@@ -231,28 +244,33 @@ final class GrayRoutes {
         return EntryOperations.TRUE;
     }
 
-    private Operation betaOperation() {
-        return Operation.of(
-                        "Returns the gray release named beta, or code 20004 if there is none.",
-                        call -> beta(
-                                call,
-                                row -> row == null
-                                        ? ResultBody.error(404, ResultBody.Code.NOT_FOUND, "Config is not in beta.")
-                                        : RecordJson.success(row)))
+    private Operation betaOperation(Absence absence) {
+        return absence.of(
+                        "the gray release named beta",
+                        "Config is not in beta.",
+                        call -> beta(call, RecordJson::success))
                 .params(ConfigParams.KEY)
                 .returns(GrayRow.class);
     }
 
     Response betaV1(HttpCall call) {
-        return beta(call, row -> Response.jsonUtf8(RecordJson.bytes(new V1Result<>(200, "query beta ok", row))));
+        return Objects.requireNonNullElseGet(beta(call, GrayRoutes::betaResult), () -> betaResult(null));
     }
 
-    private Response beta(HttpCall call, Function<@Nullable GrayRow, Response> response) {
-        ConfigTexts texts = configuration.texts(call.params().get(ConfigParams.KEY));
-        GrayRelease beta = texts.gray().named(GrayRule.BETA);
-        return beta == null
-                ? response.apply(null)
-                : longTexts.encode(beta.entry().content().length(), () -> response.apply(row(texts, beta)));
+    private static Response betaResult(@Nullable GrayRow row) {
+        return Response.jsonUtf8(RecordJson.bytes(new V1Result<>(200, "query beta ok", row)));
+    }
+
+    private @Nullable Response beta(HttpCall call, Function<GrayRow, Response> response) {
+        return one(configuration.texts(call.params().get(ConfigParams.KEY)), GrayRule.BETA, response);
+    }
+
+    /** Returns null if the entry has no such release. */
+    private @Nullable Response one(ConfigTexts texts, String name, Function<GrayRow, Response> response) {
+        GrayRelease release = texts.gray().named(name);
+        return release == null
+                ? null
+                : longTexts.encode(release.entry().content().length(), () -> response.apply(row(texts, release)));
     }
 
     private Operation stopBetaOperation() {

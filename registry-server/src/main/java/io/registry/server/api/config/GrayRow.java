@@ -6,6 +6,7 @@ import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigTexts;
 import io.registry.server.core.model.config.GrayRelease;
 import io.registry.server.core.model.config.GrayRule;
+import io.registry.server.core.model.config.NacosLabelRule;
 import io.registry.server.http.RecordJson;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -64,10 +65,15 @@ record GrayRow(
     private static String ruleJson(GrayRule rule, Object priority) {
         String tag = rule.tag();
         Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put(
-                "type",
-                rule.isBeta() ? "beta" : tag != null ? "tag" : rule.kind().parameter());
-        fields.put("version", "1.0.0");
+        if (tag == null && rule.kind() == GrayRule.Kind.LABELS) {
+            fields.put("type", NacosLabelRule.TYPE);
+            fields.put("version", NacosLabelRule.shown(rule).version());
+        } else {
+            fields.put(
+                    "type",
+                    rule.isBeta() ? "beta" : tag != null ? "tag" : rule.kind().parameter());
+            fields.put("version", "1.0.0");
+        }
         fields.put("expr", tag != null ? tag : rule.expression());
         fields.put("priority", priority);
         return RecordJson.MAPPER.writeValueAsString(fields);

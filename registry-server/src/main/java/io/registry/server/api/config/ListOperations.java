@@ -77,7 +77,7 @@ final class ListOperations {
         return Operation.of(
                         "Shows what a clone would change, and writes nothing. Needs its permissions, and that to read each copy.",
                         call -> RecordJson.success(batches.previewCopy(call)))
-                .params(ConfigBatches.TARGET_NAMESPACE)
+                .params(ConfigBatches.TARGET_NAMESPACE, ConfigBatches.SOURCE_NAMESPACE)
                 .body(ConfigBatches.AdminCopy[].class)
                 .returns(ImportPreview.class);
     }
@@ -94,7 +94,12 @@ final class ListOperations {
         return Operation.of(
                         "Copies entries into a namespace. Needs the permission to read each original and to change each copy.",
                         call -> RecordJson.success(batches.copy(call, body, asCopy)))
-                .params(ConfigBatches.TARGET_NAMESPACE, ConfigImport.POLICY, ConfigImport.STRICT, ConfigImport.TOKEN)
+                .params(
+                        ConfigBatches.TARGET_NAMESPACE,
+                        ConfigBatches.SOURCE_NAMESPACE,
+                        ConfigImport.POLICY,
+                        ConfigImport.STRICT,
+                        ConfigImport.TOKEN)
                 .body(body)
                 .returns(ConfigImport.Report.class);
     }

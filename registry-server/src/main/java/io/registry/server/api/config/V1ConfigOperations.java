@@ -125,7 +125,7 @@ final class V1ConfigOperations {
                 .costing(call -> Post.of(call) == Post.PUBLISH ? Cost.SMALL : Cost.SCAN)
                 .params(IMPORT, ConfigParams.DATA_ID, ConfigCalls.CONTENT)
                 .params(ConfigParams.KEY, ConfigCalls.DRAFT, ConfigCalls.CONDITION, ConfigCalls.VARIANTS)
-                .params(CLONE, ConfigBatches.TARGET_NAMESPACE)
+                .params(CLONE, ConfigBatches.TARGET_NAMESPACE, ConfigBatches.SOURCE_NAMESPACE)
                 .body(ConfigBatches.Copy[].class)
                 .upload(Dialect.FORM)
                 .returnsBare(Boolean.class)

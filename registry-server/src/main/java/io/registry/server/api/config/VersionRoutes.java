@@ -74,7 +74,7 @@ final class VersionRoutes {
         Response absent(RegistryException reason) {
             return switch (this) {
                 case V1 -> Response.jsonUtf8(new byte[0]);
-                case V2 -> ResultBody.success(new Utf8Json(4).value((String) null));
+                case V2 -> ResultBody.NULL;
                 case V3 -> throw reason;
             };
         }

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param srcUser null if the caller was anonymous
  * @param extInfo type, description and tags, and name and rule of a gray release, as JSON text
  * @param message left out if the caller gave none
+ * @param changeMessage the same under Nacos's name; left out in a list, as there
  * @param note the part of the message that the server has written, as a fault, and the rest as its text
  * @param changeSetId left out for a single write, like {@code changeSetEntries}
  */
@@ -56,6 +57,7 @@ record VersionRow(
         long createTime,
         long modifyTime,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String message,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String changeMessage,
         @JsonInclude(JsonInclude.Include.NON_NULL) Fault.@Nullable Note note,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String changeSetId,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Integer changeSetEntries) {
@@ -80,6 +82,7 @@ record VersionRow(
         ConfigEntry entry = version.entry();
         String time = TIME.format(Instant.ofEpochMilli(version.atMillis()));
         ChangeSetMark mark = version.changeSet();
+        String message = version.message().isEmpty() ? null : version.message();
         return new VersionRow(
                 Long.toString(version.id()),
                 -1,
@@ -103,7 +106,8 @@ record VersionRow(
                 time,
                 version.atMillis(),
                 version.atMillis(),
-                version.message().isEmpty() ? null : version.message(),
+                message,
+                text == null ? null : message,
                 note(version.message()),
                 mark == null ? null : mark.id(),
                 mark == null ? null : mark.entries());

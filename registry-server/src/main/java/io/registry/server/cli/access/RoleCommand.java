@@ -1,5 +1,6 @@
 package io.registry.server.cli.access;
 
+import io.registry.server.cli.shell.CommandFailure;
 import io.registry.server.cli.shell.Table;
 import io.registry.server.cli.shell.Terminal;
 import io.registry.server.cli.shell.UsageError;
@@ -9,6 +10,7 @@ import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
 
 /** Manages the roles of users. */
 public abstract class RoleCommand extends AccessCommand {
@@ -71,8 +73,12 @@ public abstract class RoleCommand extends AccessCommand {
         @Override
         public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
             RemoteServer server = serverToChange(terminal);
-            format.print(
-                    terminal, server.call(given.call("DELETE")), "took role " + given.role + " from " + given.user);
+            JsonNode answer = server.call(given.call("DELETE"));
+            // The server lets this pass for the sake of scripts, but a person has probably mistyped the name.
+            if (answer.asString("").startsWith("nothing was")) {
+                throw new CommandFailure(answer.asString());
+            }
+            format.print(terminal, answer, "took role " + given.role + " from " + given.user);
             return 0;
         }
     }

@@ -54,7 +54,7 @@ public final class ActuatorGuard implements Filter {
         try {
             permit = admit(request);
         } catch (RejectedRequest e) {
-            ResponseWriter.write(e.response(), response);
+            ResponseWriter.write(e.response(NacosDialect.V1), response);
             return;
         }
         try (permit) {

@@ -206,7 +206,7 @@ public final class ApiServlet extends HttpServlet {
             HttpCall call = admitted(exchange, route, exchange.call(route, NO_BODY));
             return stream(exchange, route, call, handler);
         } catch (RejectedRequest e) {
-            return e.response();
+            return e.response(exchange.dialect());
         } catch (RegistryException e) {
             return exchange.dialect().error(e);
         } catch (IOException e) {
@@ -312,7 +312,7 @@ public final class ApiServlet extends HttpServlet {
         try {
             response = step.get();
         } catch (RejectedRequest e) {
-            response = e.response();
+            response = e.response(exchange.dialect());
         } catch (RegistryException e) {
             Response error = e.code() == ErrorCode.FORBIDDEN
                     ? exchange.denied(true, String.valueOf(e.getMessage()))

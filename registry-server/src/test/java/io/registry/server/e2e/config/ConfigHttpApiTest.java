@@ -276,7 +276,7 @@ class ConfigHttpApiTest {
     @CsvSource({
         V1 + "?clone=true&tenant=, cfgId, dataId",
         ADMIN + "/clone?namespaceId=, configId, targetDataId",
-        CONSOLE + "/clone?namespaceId=ignored&targetNamespaceId=, cfgId, dataId"
+        CONSOLE + "/clone?namespaceId=&targetNamespaceId=, cfgId, dataId"
     })
     void cloneFollowsItsPolicy(String start, String idField, String nameField) {
         String target = namespace + "2";

@@ -309,6 +309,12 @@ class GrayReleaseTest {
             DELETE ; /gray ; grayName=x&addresses=10.0.0.1          ; addresses: 10.0.0.1
             POST   ; /gray/promote ; grayName=x&percent=50          ; percent: 50
             POST   ; /gray/promote ; grayName=x                     ; content:
+            POST   ; /gray ; grayName=x&grayVersion=1.0.0           ; grayRuleExp
+            POST   ; /gray ; grayName=x&grayRuleExp=a=1             ; grayVersion
+            POST   ; /gray ; grayName=x&percent=5                   ; percent: 5
+            POST   ; /gray ; grayName=x&grayType=beta               ; grayType: beta
+            POST   ; /gray ; grayName=x&grayVersion=2&grayRuleExp=a=1              ; grayVersion: 2
+            POST   ; /gray ; grayName=x&grayVersion=1.1.0&grayRuleExp=a=1%7C%7Cb=2 ; a release of its own
             POST   ; ''    ; tag=12345678901234567                  ; tag: 12345678901234567
             POST   ; ''    ; betaIps=10.0.0.300                     ; betaIps: 10.0.0.300
             POST   ; ''    ; beta=true                              ; beta: true
@@ -325,6 +331,39 @@ class GrayReleaseTest {
         assertThat(json(answer).path("data").asString().replace("'", "")).contains(message);
         assertThat(data("GET", HISTORY + "/list", "").path("totalCount").asInt())
                 .isEqualTo(1);
+    }
+
+    @Test
+    void nacosPostStartsAReleaseThatIsReadByItsName() {
+        data("POST", ENTRY, "content=old");
+        String post = "grayName=%E7%81%B0%E5%BA%A6&content=new&grayVersion=1.1.0&grayPriority=1&grayMatchRuleExp=";
+        new Listener("10.0.0.1");
+        new Listener("10.0.0.2");
+        new Listener("10.0.0.3");
+
+        data("POST", GRAY, post + "ClientIp=10.0.0.1 %7C%7C ClientIp=10.0.0.3");
+
+        assertThat(texts()).containsExactly("new", "old", "new");
+        JsonNode release = data("GET", GRAY, post);
+        assertThat(release.path("content").asString()).isEqualTo("new");
+        assertThat(release.path("grayRule").asString())
+                .startsWith("{\"type\":\"tagv2\",\"version\":\"1.0.0\",\"expr\":\"ClientIp=10.0.0.1,10.0.0.3\"");
+        assertThat(data("GET", GRAY, "")).containsExactly(release);
+        assertThat(status("GET", GRAY, "grayName=" + "x".repeat(128))).isEqualTo("404 20004");
+        assertThat(status("POST", GRAY, post + "a=1&casMd5=" + md5("old"))).isEqualTo("500 20005");
+    }
+
+    @Test
+    void aPriorityIsRefusedOnlyWhereItWouldDecide() {
+        String post = "content=new&grayVersion=1.0.0&grayName=";
+        data("POST", GRAY, post + "a&grayPriority=1&grayRuleExp=env=a");
+        data("POST", GRAY, post + "b&grayPriority=2&grayRuleExp=env=b");
+
+        assertThat(send("POST", GRAY, post + "c&grayPriority=3&grayRuleExp=zone=x")
+                        .expect(400)
+                        .body())
+                .contains("grayPriority", "also matches a");
+        data("POST", GRAY, post + "c&grayRuleExp=zone=x");
     }
 
     /** A gRPC client that listens to the entry, and to a fence that follows each change. */

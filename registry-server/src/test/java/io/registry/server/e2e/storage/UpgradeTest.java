@@ -141,7 +141,7 @@ class UpgradeTest {
                 .allSatisfy(line -> {
                     String[] pathAndBody = line.split(" ", 2);
                     assertThat(withoutTime(get(server, pathAndBody[0])))
-                            .isEqualTo(withoutTime(withEntryCounts(release, pathAndBody[1])));
+                            .isEqualTo(withoutTime(withNacosRuleType(withEntryCounts(release, pathAndBody[1]))));
                 });
         for (String user : List.of("snapshot", "tail")) {
             assertThat(server.http()
@@ -178,6 +178,11 @@ class UpgradeTest {
                 ? body.replaceAll("(about snapshot[^}]*configCount.:)0", "$12")
                         .replaceAll("(about tail[^}]*configCount.:)0", "$13")
                 : body;
+    }
+
+    /** Up to 2.0.0, Nacos's form of a rule by labels had a type of our own. */
+    private static String withNacosRuleType(String body) {
+        return body.replaceAll("labels(?=\\W+version\\W+1\\.0\\.0)", "tagv2");
     }
 
     private static String withoutTime(String body) {

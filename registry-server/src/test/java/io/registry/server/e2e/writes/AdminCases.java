@@ -193,8 +193,9 @@ final class AdminCases {
                 .on("for an absent user", t -> t.write(ROLE).isDeclined(ROLES));
         cases.of("DELETE", paths)
                 .on("given", t -> bound(t).write(ROLE).removes(ROLES, "$$"))
-                .on("absent", t -> t.write(ROLE).isDeclined(ROLES))
-                .on("not given", t -> t.given("POST", USER).write(ROLE).isDeclined(ROLES));
+                .on("absent", t -> t.write(ROLE).leaves(ROLES))
+                .on("not given", t -> t.given("POST", USER).write(ROLE).leaves(ROLES))
+                .on("mistyped", t -> bound(t).write("role=$$x&username=$$").isDeclined(ROLES));
         cases.of("POST", "/v3/auth/role/definition")
                 .on("absent", t -> t.write("role=$$").adds(DEFINED, "$$"))
                 .on("implied", t -> bound(t).write("role=$$").adds(DEFINED, "\"outlivesUsers\":true"));
@@ -230,7 +231,7 @@ final class AdminCases {
                         t -> bound(t).given("POST", grant)
                                 .write(permission + "w")
                                 .isDeclined(list))
-                .on("absent", t -> t.write(permission + "rw").isDeclined(list));
+                .on("absent", t -> t.write(permission + "rw").leaves(list));
     }
 
     private static void tokens(Cases cases) {

@@ -156,6 +156,12 @@ final class ConfigCases {
                 .on("of an absent entry", t -> t.write(start + "&content=tried").adds(GRAY, TRIED))
                 .on("started", t -> inBeta(t).write(beta + "&content=second").adds(GRAY, SECOND))
                 .on("absent, without a text", t -> published(t).write(start).isDeclined(GRAY));
+        String byLabel = KEY + "&grayName=few&grayVersion=1.1.0&content=tried&grayRuleExp=env=a";
+        cases.of("POST", "/v3/admin/cs/config/gray")
+                .on("absent", t -> published(t).write(byLabel).adds(GRAY, TRIED, "\"labels\":\"env=a\""))
+                .on(
+                        "with alternatives",
+                        t -> t.write(byLabel + "||zone=b").isDeclined(GRAY));
         cases.of("DELETE", "/v3/admin/cs/config/gray")
                 .on("started", t -> inBeta(t).write(beta).removes(GRAY, TRIED))
                 .on("absent", t -> published(t).write(beta).isDeclined(ENTRY));

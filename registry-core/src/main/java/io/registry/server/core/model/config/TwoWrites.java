@@ -17,6 +17,9 @@ public final class TwoWrites {
     public static final String FIRST = "rollback, write 1 of 2";
     public static final String SECOND = "rollback, write 2 of 2";
 
+    /** What is expected of a caller's message that has a mark. */
+    public static final String UNMARKED = "another beginning, since this one marks a rollback's writes";
+
     /** The only property of the text that stands for an absent one. */
     public static final String PLACEHOLDER = "registry-rollback";
 
