@@ -3,7 +3,7 @@
 /** @import {Key} from '../types/entry.js' */
 /** @import {Row} from '../types/entries.js' */
 /** @import {Action} from '../action.js' */
-import {html, nothing} from '../lit.js';
+import {nothing} from '../lit.js';
 import {once} from '../live.js';
 import {t} from '../text.js';
 import {notice} from '../ui.js';
@@ -56,8 +56,5 @@ export const undoing = (namespaceOf, complete = () => true) => ({
 
 export const setLimits = () => once('admin/cs/config/changes/limits');
 
-/** Says if an action takes several change sets, or has no undo. The latter goes in 2.1.0. */
-export const setsNote = (sets = 1) => [
-  sets > 1 ? notice('warn', t('changeSet.steps', sets)) : nothing,
-  setLimits().data?.entries === 1 ? html`<p>${t('changeSet.noUndo')}</p>` : nothing,
-];
+/** Says if an action takes several change sets. @param {number} sets */
+export const setsNote = sets => (sets > 1 ? notice('warn', t('changeSet.steps', sets)) : nothing);

@@ -8,7 +8,7 @@ import {once} from '../live.js';
 import {link} from '../route.js';
 import {t} from '../text.js';
 import {loaded} from '../ui.js';
-import {changeEntry, setsNote, undoing} from './change-sets.js';
+import {changeEntry, undoing} from './change-sets.js';
 import {sideBySide} from './diff.js';
 import {audience, configPermission, entryKey, fullName, messageField} from './editor.js';
 import {healing, healingHint} from './rollback.js';
@@ -77,7 +77,6 @@ export function rollBack(key, nid, present) {
       ),
       audience(key),
       healingHint(key),
-      setsNote(),
     ],
     calls: ({message}) => healing(changeEntry(key, present, {nid}, {message})),
     next: () => link('entry', entryKey(key)),

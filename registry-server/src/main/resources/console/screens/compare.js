@@ -8,7 +8,7 @@ import {once, refresh, snapshot} from '../live.js';
 import {NAMESPACES, namespaceName} from '../namespaces.js';
 import {announce} from '../outcome.js';
 import {BATCH_MAX, cloneEntries} from '../parts/batches.js';
-import {changeEntry, setsNote, undoing} from '../parts/change-sets.js';
+import {changeEntry, undoing} from '../parts/change-sets.js';
 import {comparison} from '../parts/changes.js';
 import {configurationTabs} from '../parts/configuration-tabs.js';
 import {merged} from '../parts/diff.js';
@@ -302,7 +302,6 @@ function copy(source, target, lead) {
       lead(),
       comparison(stored(target), entry, t('compare.now', into), t('compare.afterwards')),
       audience(entry),
-      setsNote(),
     ],
     calls: ({message}) => changeEntry(entry, target, change, {message}),
   });

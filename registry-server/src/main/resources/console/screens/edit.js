@@ -10,7 +10,7 @@ import {refresh} from '../live.js';
 import {mistake} from '../names.js';
 import {namespaceName} from '../namespaces.js';
 import {announce} from '../outcome.js';
-import {changeEntry, setsNote, undoing} from '../parts/change-sets.js';
+import {changeEntry, undoing} from '../parts/change-sets.js';
 import {comparison} from '../parts/changes.js';
 import {Code} from '../parts/code.js';
 import {
@@ -447,7 +447,7 @@ function confirmSave(work, syntax, toSome) {
     );
   }
   propose({
-    ...editor(values, () => [audience(key), setsNote()]),
+    ...editor(values, () => [audience(key)]),
     ...undoing(() => key.namespaceId),
     title: () => t('save'),
     subject: fullName(key),

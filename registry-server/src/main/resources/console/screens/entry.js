@@ -4,7 +4,7 @@ import {propose} from '../action.js';
 import {html, nothing} from '../lit.js';
 import {watch} from '../live.js';
 import {declared, nameCell, nameHint} from '../parts/applications.js';
-import {changeEntry, setsNote, undoing} from '../parts/change-sets.js';
+import {changeEntry, undoing} from '../parts/change-sets.js';
 import {messageOf, rollBack} from '../parts/changes.js';
 import {findDraft, isEdited} from '../parts/drafts.js';
 import {isDefinition} from '../parts/dubbo.js';
@@ -300,7 +300,6 @@ function remove(entry, heal = false) {
         html`<p>${t('removeEntryEffect')}</p>`,
         stopped ? notice('warn', t('gray.deletionStops', stopped.join(', '))) : nothing,
         recipients(entry, true),
-        setsNote(),
       ];
     },
     calls: ({message, heal: asked}) =>

@@ -6,7 +6,7 @@ import {serverNow} from '../clock.js';
 import {html, nothing, render} from '../lit.js';
 import {refresh, snapshot} from '../live.js';
 import {namespaceName} from '../namespaces.js';
-import {setLimits, setsNote, undoing} from '../parts/change-sets.js';
+import {setLimits, undoing} from '../parts/change-sets.js';
 import {comparison, heldText} from '../parts/changes.js';
 import {configurationTabs} from '../parts/configuration-tabs.js';
 import {configPermission, followEntry} from '../parts/editor.js';
@@ -180,7 +180,6 @@ function rewind(plan) {
         <p>${t('rewindEffect', time(atMillis))}</p>`,
       warning(plan),
       grayEffect(plan),
-      setsNote(),
     ],
     calls: () => ({
       method: 'POST',

@@ -47,7 +47,7 @@
  *   'admin/ns/address': {instances: Page<Instance>, subscriptions: Page<Consumer>},
  *   'admin/ns/hosts': {hosts: {ip: string, instances: number, serving: number, service: Service}[], next?: string},
  *   'admin/ns/consumers': {behind: number, consumers: Page<Consumer>,
- *     verdict?: {confirmed: boolean, reason: 'holders' | 'emptied' | 'unreachable' | 'reconnecting' | 'misspelled',
+ *     verdict?: {confirmed: boolean, reason: 'holders' | 'emptied' | 'unreachable' | 'reconnecting',
  *       subject?: string},
  *     unconfirmed?: {reason: 'udp' | 'mirror' | 'last-instance', count: number, consumers: string[]}[]},
  *   'admin/ns/explain': {shown: boolean, reason: string, text: string, instance?: Instance, lastServing?: boolean},

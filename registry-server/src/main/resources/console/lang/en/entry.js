@@ -145,8 +145,6 @@ export default {
   'changeSet.undoneAlready': 'The entries are as they were before this change set.',
   'changeSet.steps':
     'This takes {0} steps, because one change set cannot hold it. If a step fails, the earlier ones stay.',
-  'changeSet.noUndo':
-    'There is no Undo until the upgrade of the cluster is finalized. Versions and Point in time can take this back.',
 
   // Gray releases
   'gray.release': 'Gray release',

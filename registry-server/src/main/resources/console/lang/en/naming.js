@@ -284,7 +284,6 @@ export default {
     '{0} has no other serving instance, and some clients ignore an empty list. Start another instance and wait for it, or stop these subscribers.',
   'obstacle.unreachable': 'The member {0} does not answer, so its subscribers are unknown.',
   'obstacle.reconnecting': 'Subscribers of the member {0} may still be reconnecting, and are missing here until then.',
-  'obstacle.misspelled': 'A member that is not upgraded yet knows the address only as {0}.',
   'doubt.udp': '{0} may miss the push over UDP, and poll every 10 s. Subscriptions: {1}.',
   'doubt.mirror': '{0} serves another site. Drain and wait there too. Subscriptions: {1}.',
   'doubt.last-instance': '{0} may have kept it as the last instance of a service that it has left. Subscriptions: {1}.',

@@ -138,7 +138,6 @@ export default {
   'changeSet.deleted': '将删除：',
   'changeSet.undoneAlready': '这些配置项已是此变更集之前的状态。',
   'changeSet.steps': '一个变更集容纳不下，因此将分 {0} 步完成。如果某一步失败，之前的步骤不会撤回。',
-  'changeSet.noUndo': '在集群升级确认完成之前无法撤销。可以通过“历史版本”或“按时间点恢复”回退。',
 
   // Gray releases
   'gray.release': '灰度发布',

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
  * Waits until every subscriber of a service has acknowledged its current state. This is an extension to the Nacos
  * protocol; send it only to servers that announce {@link #ABILITY}.
  *
- * @param instance what was deregistered; null from a client of 1.7.0. While its address is listed, no subscriber counts
+ * @param instance what was deregistered, if the client says so. While its address is listed, no subscriber counts
  */
 public record AwaitSubscribersRequest(
         String namespace,

@@ -10,7 +10,6 @@ import com.nimbusds.jose.JWSObject;
 import com.nimbusds.jose.Payload;
 import com.nimbusds.jose.crypto.MACSigner;
 import com.nimbusds.jose.crypto.MACVerifier;
-import com.nimbusds.jose.util.Base64URL;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.proto.json.Utf8Json;
@@ -20,8 +19,6 @@ import io.registry.server.core.model.account.Account;
 import io.registry.server.core.model.account.ApiToken;
 import io.registry.server.core.model.account.SigningKey;
 import io.registry.server.core.model.account.VerifyingKey;
-import io.registry.server.core.persistent.FeatureLevel;
-import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.core.persistent.PersistentStore;
 import java.text.ParseException;
 import java.time.Duration;
@@ -42,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * changing the password or deleting the user invalidates it. Only the claims written here are accepted, and no
  * claim is used before it is verified.
  *
- * <p>Once the upgrade is finalized, a token also has a {@linkplain LoginProofs proof}, which the newest stored key signs,
+ * <p>A token also has a {@linkplain LoginProofs proof}, which the newest stored key signs,
  * whether or not keys are configured. Only a restored cluster, which lacks the token's key, verifies that.
  *
  * <p>A login with an {@link ApiTokens API token} has that token's id in place of the password version, and stands for it.
@@ -127,8 +124,7 @@ public final class Tokens {
     }
 
     private String issue(String user, String version, Duration lifetime) {
-        PersistentState state = store.state();
-        SigningKey stored = state.accounts().newestKey();
+        SigningKey stored = store.state().accounts().newestKey();
         SigningKey key = given.isEmpty() ? stored : given.get(0);
         if (key == null) {
             throw new RegistryException(ErrorCode.NOT_READY, "no key to sign with yet, please try again later!");
@@ -139,18 +135,17 @@ public final class Tokens {
                 .field("sub", user)
                 .field("exp", end)
                 .field("ver", version);
-        // A member of 1.7.0 refuses a token with a further claim. This condition goes in 2.1.0.
-        if (stored != null && FeatureLevel.of(state) >= FeatureLevel.VERSION_2_0) {
+        if (stored != null) {
             payload.field("sig", proofs.make(stored, user, version, end));
         }
-        // Nimbus's builder would put the key first, and a member of 1.7.0 refuses that. That reason goes in 2.1.0.
-        Base64URL header = Base64URL.encode("{\"alg\":\"HS256\",\"kid\":\"" + key.id() + "\"}");
+        JWSHeader header =
+                new JWSHeader.Builder(JWSAlgorithm.HS256).keyID(key.id()).build();
         try {
-            JWSObject token = new JWSObject(
-                    JWSHeader.parse(header), new Payload(payload.endObject().toBytes()));
+            JWSObject token =
+                    new JWSObject(header, new Payload(payload.endObject().toBytes()));
             token.sign(new MACSigner(Base64.getDecoder().decode(key.secret())));
             return token.serialize();
-        } catch (ParseException | JOSEException e) {
+        } catch (JOSEException e) {
             throw new IllegalStateException(e);
         }
     }

@@ -46,7 +46,7 @@ final class MembersCommand implements Subcommand {
         return 0;
     }
 
-    /** Tells whether 1.7.0 can open a member's data; the empty text if the member does not say. */
+    /** Tells whether the previous release can open a member's data; the empty text if the member does not say. */
     private static String wayBack(JsonNode member) {
         JsonNode level = member.at("/figures/featureLevel");
         return !level.isInt() ? "" : level.asInt() > FeatureLevel.BASELINE ? "closed" : "open";

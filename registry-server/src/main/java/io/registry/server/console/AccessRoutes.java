@@ -82,8 +82,7 @@ final class AccessRoutes {
         }
     }
 
-    /** {@code denied} is null from a member of 1.7.0. */
-    private record Part(List<Row> rows, @Nullable List<Row> denied) {}
+    private record Part(List<Row> rows, List<Row> denied) {}
 
     /**
      * In report mode the console logs in too, or its own calls would fill the report.
@@ -204,7 +203,7 @@ final class AccessRoutes {
         Map<Denial, Row> rows = new HashMap<>();
         for (Part part : results.byMember().values()) {
             List<Row> all = new ArrayList<>(part.rows());
-            if (denied && part.denied() != null) {
+            if (denied) {
                 all.addAll(part.denied());
             }
             all.forEach(row -> rows.merge(row.denial().key(), row, Row::plus));

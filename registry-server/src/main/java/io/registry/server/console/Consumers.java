@@ -34,7 +34,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Set;
@@ -165,12 +164,7 @@ final class Consumers {
             @Nullable List<Unconfirmed> unconfirmed,
             @Nullable DrainVerdict verdict) {}
 
-    /** {@code misspelled} is null unless a member cannot recognize the address that was asked for. */
-    record Merged(
-            Found found,
-            List<String> unreachable,
-            List<String> reconnecting,
-            DrainVerdict.@Nullable Misspelled misspelled) {
+    record Merged(Found found, List<String> unreachable, List<String> reconnecting) {
 
         /** Only for a query of holders. */
         Found withVerdict(Predicate<ServiceName> isEmpty) {
@@ -179,13 +173,12 @@ final class Consumers {
                     .filter(each -> each.reason().equals(Unconfirmed.LAST_INSTANCE))
                     .mapToInt(Unconfirmed::count)
                     .sum();
-            DrainVerdict verdict =
-                    DrainVerdict.of(found.consumers(), excused, isEmpty, unreachable, reconnecting, misspelled);
+            DrainVerdict verdict = DrainVerdict.of(found.consumers(), excused, isEmpty, unreachable, reconnecting);
             return new Found(found.behind(), found.consumers(), found.unconfirmed(), verdict);
         }
     }
 
-    /** {@code anySpelling} is false from a member of 1.7.0, which compares addresses as texts. It goes in 2.1.0. */
+    /** {@code anySpelling} is always true. Without it, a member of 2.0.0 leaves some drains unconfirmed. It goes in 2.2.0. */
     private record Part(
             int total,
             int behind,
@@ -269,26 +262,7 @@ final class Consumers {
                 results.byMember().entrySet().stream()
                         .filter(each -> each.getValue().reconnecting())
                         .map(Map.Entry::getKey)
-                        .toList(),
-                results.byMember().entrySet().stream()
-                        .filter(each -> query.holdersOnly() && !each.getValue().anySpelling())
-                        .findFirst()
-                        .flatMap(older -> otherSpelling(query.instance())
-                                .map(ip -> new DrainVerdict.Misspelled(older.getKey(), ip)))
-                        .orElse(null));
-    }
-
-    /** Returns how an instance at the address has registered it, if that is another text. */
-    private Optional<String> otherSpelling(@Nullable Address address) {
-        if (address == null) {
-            return Optional.empty();
-        }
-        Predicate<Instance> other =
-                address.matcher().and(each -> !EurekaMark.hostsOf(each).contains(address.ip()));
-        return core.local().services().instancesAt(address.ip()).stream()
-                .filter(other)
-                .map(Instance::ip)
-                .findFirst();
+                        .toList());
     }
 
     /** Returns the first matching application names, and adds the members that did not answer to {@code unreachable}. */

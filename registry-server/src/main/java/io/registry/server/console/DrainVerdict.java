@@ -10,17 +10,14 @@ import org.jspecify.annotations.Nullable;
  * Whether the wait for a drain is over.
  *
  * @param obstacle why it is not, for people; absent if it is confirmed
- * @param reason the same as a code: holders, emptied, unreachable, reconnecting or misspelled
- * @param subject what the reason is about: an emptied service, a member, or the other spelling
+ * @param reason the same as a code: holders, emptied, unreachable or reconnecting
+ * @param subject what the reason is about: an emptied service or a member
  */
 record DrainVerdict(
         boolean confirmed,
         @Nullable String obstacle,
         @Nullable String reason,
         @Nullable String subject) {
-
-    /** A member of 1.7.0 neither drains nor finds an instance that has registered its address as {@code ip}. Goes in 2.1.0. */
-    record Misspelled(String member, String ip) {}
 
     /**
      * Decides for the whole cluster.
@@ -35,8 +32,7 @@ record DrainVerdict(
             int excused,
             Predicate<ServiceName> isEmpty,
             List<String> unreachable,
-            List<String> reconnecting,
-            @Nullable Misspelled misspelled) {
+            List<String> reconnecting) {
         if (holders.totalCount() > excused) {
             String count = "subscribers that have it: " + holders.totalCount();
             if (holders.pageItems().isEmpty()) {
@@ -66,14 +62,6 @@ record DrainVerdict(
                     "subscribers of the member " + member + " may still be reconnecting",
                     "reconnecting",
                     member);
-        }
-        if (misspelled != null) {
-            return new DrainVerdict(
-                    false,
-                    "the member " + misspelled.member() + " is not upgraded yet, and knows the address only as "
-                            + misspelled.ip(),
-                    "misspelled",
-                    misspelled.ip());
         }
         return new DrainVerdict(true, null, null, null);
     }

@@ -14,7 +14,6 @@ import io.registry.server.core.config.ConfigNames;
 import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.GrayRelease;
-import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.core.query.Page;
 import io.registry.server.core.query.Paging;
@@ -36,7 +35,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -163,24 +161,14 @@ final class ListenerBatchRoutes {
         Batch batch = new Batch(
                 namespace, texts, new ListQuery(SearchTerms.NONE, "", 1, rows), policy.readable(call.caller()));
         Results<Parts> results = parts.apply(batch);
-        // A member of 1.7.0 answers only for one entry at a time. This goes in 2.1.0.
-        boolean oneByOne = !results.unreachable().isEmpty() && FeatureLevel.of(state) < FeatureLevel.VERSION_2_0;
-        Set<String> unreachable = new TreeSet<>(oneByOne && !texts.isEmpty() ? List.of() : results.unreachable());
         List<EntryListeners> answer = new ArrayList<>();
         for (Text text : texts) {
-            Collection<Part> all;
-            if (oneByOne && unreachable.isEmpty()) {
-                Results<Part> ofEntry = single.ask(batch.query(text));
-                unreachable.addAll(ofEntry.unreachable());
-                all = ofEntry.byMember().values();
-            } else {
-                all = results.byMember().values().stream()
-                        .map(each -> each.parts.get(answer.size()))
-                        .toList();
-            }
+            List<Part> all = results.byMember().values().stream()
+                    .map(each -> each.parts.get(answer.size()))
+                    .toList();
             answer.add(merged(state, batch, text, all));
         }
-        return RecordJson.success(answer, List.copyOf(unreachable));
+        return RecordJson.success(answer, results.unreachable());
     }
 
     private static EntryListeners merged(PersistentState state, Batch batch, Text text, Collection<Part> all) {

@@ -237,10 +237,6 @@ final class ListenerRoutes {
         routes.under("/v3/admin/cs/config", access).get("/listeners", listenersOperation(), Watch.ACROSS_MEMBERS);
     }
 
-    ClusterCalls.Results<Part> ask(Query query) {
-        return parts.apply(query);
-    }
-
     /** Asks the loop for this member's listeners. The result waits for them. */
     Supplier<Part> begin(Query query, Applications names) {
         ConfigKey key = new ConfigKey(query.namespace(), query.group(), query.dataId());

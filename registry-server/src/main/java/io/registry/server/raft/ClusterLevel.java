@@ -79,7 +79,7 @@ final class ClusterLevel {
                     .orElse(level);
             if (supported < FeatureLevel.BASELINE) {
                 throw GroupChanges.illegal("member " + member.http() + " supports feature level " + supported
-                        + " (expected: at least " + FeatureLevel.BASELINE + "; upgrade all members to 1.7.0 first)");
+                        + " (expected: at least " + FeatureLevel.BASELINE + "; upgrade all members to 2.0.0 first)");
             }
             level = Math.min(level, supported);
         }

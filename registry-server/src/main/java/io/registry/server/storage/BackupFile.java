@@ -15,7 +15,6 @@ import io.registry.server.core.persistent.AdminStorage;
 import io.registry.server.core.persistent.CommandCodec;
 import io.registry.server.core.persistent.ConfigCommand;
 import io.registry.server.core.persistent.ConfigStorage;
-import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.core.persistent.NamingStorage;
 import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.core.persistent.RecordKind;
@@ -88,12 +87,9 @@ public record BackupFile(
         stream.flush();
     }
 
-    /** 1.7.0 must read a backup until the upgrade is finalized. This condition goes in 2.1.0. */
     private static PersistentState saved(PersistentState state) {
         Map<String, VerifyingKey> halves = new HashMap<>();
-        if (FeatureLevel.of(state) >= FeatureLevel.VERSION_2_0) {
-            state.accounts().keys().forEach((id, key) -> halves.put(id, new SigningKeyPair(key).publicHalf()));
-        }
+        state.accounts().keys().forEach((id, key) -> halves.put(id, new SigningKeyPair(key).publicHalf()));
         return state.portable().withVerifyingKeys(halves);
     }
 

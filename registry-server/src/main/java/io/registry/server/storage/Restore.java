@@ -7,7 +7,6 @@ import io.registry.server.core.model.config.HistoryRules;
 import io.registry.server.core.persistent.AccountCommand;
 import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.ConfigCommand;
-import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentState;
@@ -116,7 +115,6 @@ public final class Restore {
     public void run(BackupFile file, boolean awaited, boolean confirmed) throws IOException {
         Steps steps = new Steps(file.counts().changes());
         PersistentState state = steps.currentState();
-        refuseNewer(file, state);
         PersistentState present = state.portable();
         RestoreComparison comparison = RestoreComparison.of(file, present);
         refuseObstacles(present, comparison.obstacles());
@@ -172,20 +170,6 @@ public final class Restore {
         }
         steps.stage(administrator);
         steps.commit(new RestoreMark(file.checksum(), awaited, true, wallMillis.getAsLong()).commit());
-    }
-
-    /** A new cluster has no level yet, and gets the highest. This goes in 2.1.0. */
-    private static void refuseNewer(BackupFile file, PersistentState state) throws IOException {
-        if (FeatureLevel.isStored(state) && FeatureLevel.of(state) < FeatureLevel.VERSION_2_0) {
-            file.read(record -> {
-                if (record.commands().anyMatch(command -> command.featureLevel() > FeatureLevel.BASELINE)) {
-                    throw new RegistryException(
-                            ErrorCode.ILLEGAL_STATE,
-                            "backup: has data of feature level " + FeatureLevel.VERSION_2_0
-                                    + " (expected: a cluster of that level; run 'registry upgrade finalize' first)");
-                }
-            });
-        }
     }
 
     /** The logins that were issued before now end within their life, and so does the trust in the keys that signed them. */

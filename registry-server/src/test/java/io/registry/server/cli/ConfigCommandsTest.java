@@ -632,7 +632,7 @@ class ConfigCommandsTest {
         assertThat(shell.ok("config get G/a") + shell.ok("config get G/new")).isEqualTo("size: 2\nsize: 2\n");
     }
 
-    /** The limits are those of a cluster that is not finalized, and of a plan with too many bytes. */
+    /** The plan has too many entries, or too many bytes. */
     @ParameterizedTest
     @CsvSource({"1, 5000, 5", "2500, 2800, 2"})
     void aPlanBeyondTheLimitGoesInFewPartsAndDeletesLast(int entries, int bytes, int parts) throws IOException {

@@ -26,9 +26,9 @@ class FinalizeCommandTest {
             assertThat(shell.ok("members")).containsPattern("WAY BACK\\R.* open\\R");
             assertThat(shell.ok("status")).contains("the way back is open", "  " + server.address() + ": ");
             shell.ok("token create early");
-            assertThat(shell.ok("members --json")).contains("\"featureLevel\":13,\"finalized\":false");
+            assertThat(shell.ok("members --json")).contains("\"featureLevel\":14,\"finalized\":false");
 
-            assertThat(shell.ok("upgrade finalize")).startsWith("the upgrade is finalized, at feature level 14");
+            assertThat(shell.ok("upgrade finalize")).startsWith("the upgrade is finalized, at feature level 15");
 
             shell.ok("upgrade finalize");
             assertThat(shell.ok("members --json")).contains("\"finalized\":true");
@@ -38,7 +38,7 @@ class FinalizeCommandTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1.7.0, 13, open", "2.0.0, 14, closed"})
+    @CsvSource({"2.0.0, 13, open", "2.0.0, 14, open", "2.1.0, 15, closed"})
     void theWayBackIsClosedOnlyAboveTheBaseline(String version, int level, String wayBack) throws IOException {
         String summary = "{'code':0,'data':{'members':[{'figures':{'version':'" + version + "','featureLevel':" + level
                 + ",'finalized':true}}," + "{'figures':{'version':'9.0.0'}}]}}";

@@ -102,7 +102,6 @@ class UpgradeInUseIT {
         lists = new WatchedLists(cluster, cluster.node(0).http().login(USER, PASSWORD));
         writers =
                 new Writers(1, cluster.nodes().stream().map(TestServer::address).toList());
-        writers.besideRelease();
         writers.start(3, Duration.ofMillis(300));
     }
 

@@ -150,7 +150,6 @@ class WholeDayIT {
                         proxyAddress + "?username=" + USER + "&password=" + PASSWORD, proxied, files, "dubbo"),
                 operator);
         writers = new Writers(1, List.of(proxyAddress));
-        writers.besideRelease();
     }
 
     @Test

@@ -11,8 +11,6 @@ import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.ConfigClient;
-import io.registry.server.testkit.ReleasedData;
-import io.registry.server.testkit.ReleasedVersion;
 import io.registry.server.testkit.TestServer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -364,28 +362,6 @@ class EntryChangesIT extends BrowserSuite {
             assertThat(own.page().getByLabel("Message")).hasValue("In time");
             own.confirm().sees("Done: Save");
             assertThat(own.page().locator(".entry-text")).hasText("kept");
-        }
-    }
-
-    @Test
-    void beforeAnUpgradeIsFinalizedEntriesChangeOneByOneWithoutUndo() throws IOException {
-        try (TestServer old = ReleasedData.open(ReleasedVersion.V1_7_0, "--registry.access.mode=required");
-                Tab own = chromium.open(old, "en", "import?namespaceId=early")) {
-            own.logIn("nacos", "password of the release");
-            byte[] zip = Entries.zip("G/a", "1", "G/b", "1");
-            own.page().locator("[type=file]").setInputFiles(new FilePayload("export.zip", "application/zip", zip));
-            own.click("Import…").sees("This takes 2 steps").sees("There is no Undo");
-            own.confirm().sees("Imported into early: 2 entries").seesRow("Edit", "a");
-            assertThat(own.page().locator(".toast")).not().containsText("Undo");
-
-            own.click("Edit").page().getByLabel("Description").fill("early");
-            own.click("Save").sees("There is no Undo").confirm().sees("Done: Save");
-            own.click("Versions").click("Restore this text").confirm().sees("Done: Restore this text");
-            own.go("configuration?namespaceId=early")
-                    .page()
-                    .getByLabel("Select this page")
-                    .check();
-            own.click("^\\s*Delete$").sees("This takes 2 steps").confirm().sees("has no entries yet");
         }
     }
 

@@ -60,8 +60,8 @@ class RollingUpgradeIT {
     private static final String PASSWORD = "a password from before the upgrade";
     private static final Duration SETTLED = Duration.ofSeconds(60);
 
-    /** The lowest level with every kind of write. Its history has other rules than the baseline's. */
-    private static final int UNFINALIZED = 11;
+    /** The last release runs at this level until the upgrade to it is finalized. */
+    private static final int UNFINALIZED = FeatureLevel.BASELINE - 1;
 
     private final NodeCalls calls = new NodeCalls();
     private final List<String> logins = new ArrayList<>();
@@ -90,7 +90,6 @@ class RollingUpgradeIT {
                 drainAndCreateAccount(members.get(0));
                 FullHistory history = new FullHistory(members);
                 history.fill();
-                writers.besideRelease();
                 writers.start();
                 writers.awaitAllKinds();
                 provider.publish(SERVICE, Set.of(SERVING, DRAINED_IP + ":8080"));
@@ -237,8 +236,7 @@ class RollingUpgradeIT {
         Files.writeString(folder.resolve("b"), "b");
         Shell shell = new Shell(Map.of(ServerOptions.SERVER, member, ServerOptions.PASSWORD, Administrator.PASSWORD));
 
-        assertThat(shell.run("config apply --wait --group=FOLDER", folder).is(0).err())
-                .contains("in 2 parts");
+        assertThat(shell.ok("config apply --wait --group=FOLDER", folder)).contains("2 created");
     }
 
     private void assertServed(String text, List<String> members, Writers writers) {

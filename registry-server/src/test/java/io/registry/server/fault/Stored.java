@@ -602,11 +602,6 @@ enum Stored {
         return state.equals(ABSENT) ? done(value) : declined(state);
     }
 
-    /** Whether 1.7.0 confirms this write even if it has no effect, which later versions decline. It goes in 2.1.0. */
-    final boolean isAlwaysConfirmedByRelease(Write write) {
-        return this == ROLE || this == EXTERNAL_USER && write.description().equals("demote");
-    }
-
     private static Effect removeIfPresent(String state) {
         return state.equals(ABSENT) ? declined(state) : done(ABSENT);
     }

@@ -72,7 +72,6 @@ public final class Writers implements AutoCloseable {
     private volatile List<String> members;
     private final List<Stored> kinds = List.of(Stored.values());
     private volatile boolean closed;
-    private volatile boolean besideRelease;
 
     /** @param members their addresses */
     public Writers(long seed, List<String> members) {
@@ -91,11 +90,6 @@ public final class Writers implements AutoCloseable {
             threads.add(CompletableFuture.runAsync(
                     () -> write(random, pauseMax), task -> new Thread(task, "writer").start()));
         }
-    }
-
-    /** Call before the start if members of 1.7.0 answer too. Where their responses differ, only the effects are checked. */
-    public void besideRelease() {
-        besideRelease = true;
     }
 
     /** Sends further writes to these addresses. */
@@ -317,16 +311,7 @@ public final class Writers implements AutoCloseable {
         Answer answer = send(member, write.request());
         String result = history.kind.result(answer);
         String description = write.description() + " at " + member + " (" + answer.status() + ")";
-        if (besideRelease && history.kind.isAlwaysConfirmedByRelease(write)) {
-            history.add(new Operation(
-                    description,
-                    write.specification().andThen(effect -> Stored.done(effect.state())),
-                    invoked,
-                    micros(),
-                    result == null ? null : Stored.DONE));
-        } else {
-            history.add(new Operation(description, write.specification(), invoked, micros(), result));
-        }
+        history.add(new Operation(description, write.specification(), invoked, micros(), result));
         boolean definite = NOT_TAKEN.matcher(answer.body()).find();
         results.merge(result != null ? result : definite ? "failed" : "unknown", 1, Integer::sum);
         if (result != null) {

@@ -3,10 +3,8 @@ package io.registry.server.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.registry.server.core.model.account.VerifyingKey;
 import io.registry.server.core.model.naming.Drain;
 import io.registry.server.core.model.naming.InstanceOverride;
-import io.registry.server.core.persistent.AccountCommand;
 import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.core.persistent.PersistentCommand;
@@ -32,8 +30,6 @@ class ClusterLevelTest {
 
     private static final PersistentCommand DRAIN = new TrafficCommand.PutDrain(
             new Drain("d", List.of(new Drain.Address("127.0.0.8", 80)), InstanceOverride.NEVER));
-
-    private static final PersistentCommand LATEST = new AccountCommand.AcceptKey(new VerifyingKey("id", "key", 1, 2));
 
     @TempDir
     Path directory;
@@ -72,17 +68,17 @@ class ClusterLevelTest {
             try (RaftPortServer port = olderServer(old, FeatureLevel.BASELINE, KnownMembers.NOTHING)) {
                 port.open(old.listen());
                 assertThatThrownBy(() -> finalizeUpgrade(leader))
-                        .hasMessageContaining("member " + old.member.http() + " supports feature level 13,");
+                        .hasMessageContaining("member " + old.member.http() + " supports feature level 14,");
             }
 
             old.launch();
             old.awaitStarted();
             old.fixture().insist(DRAIN);
-            assertThatThrownBy(() -> old.fixture().propose(LATEST))
-                    .hasMessageContainingAll("needs feature level 14", "registry upgrade finalize");
+            assertThat(old.log().featureLevel()).isEqualTo(FeatureLevel.BASELINE);
 
             assertThat(finalizeUpgrade(nodes.get(1).fixture())).isEqualTo(FeatureLevel.SUPPORTED);
-            assertThat(old.fixture().propose(LATEST)).isEqualTo(CommandResult.DONE);
+            old.fixture().insist(DRAIN);
+            assertThat(old.log().featureLevel()).isEqualTo(FeatureLevel.SUPPORTED);
         }
     }
 
@@ -92,19 +88,19 @@ class ClusterLevelTest {
             List<Node> nodes = group.start();
             Node old = nodes.get(2);
             old.stop();
-            try (RaftPortServer port = olderServer(old, 12, KnownMembers.NOTHING)) {
+            try (RaftPortServer port = olderServer(old, 13, KnownMembers.NOTHING)) {
                 port.open(old.listen());
-                nodes.get(0).fixture().insist(FeatureLevel.commit(11));
+                nodes.get(0).fixture().insist(FeatureLevel.commit(13));
                 nodes.get(1).stop();
                 nodes.get(1).launch();
 
-                String refusal = "member " + old.member.http() + " supports feature level 12";
+                String refusal = "member " + old.member.http() + " supports feature level 13";
                 assertThat(nodes.get(1).fixture().started)
                         .failsWithin(GroupFixture.SOON)
                         .withThrowableThat()
-                        .withMessageContainingAll(refusal, "upgrade all members to 1.7.0 first");
+                        .withMessageContainingAll(refusal, "upgrade all members to 2.0.0 first");
                 assertThatThrownBy(() -> nodes.get(0).fixture().propose(DRAIN)).hasMessageContaining(refusal);
-                assertThat(nodes.get(0).log().featureLevel()).isEqualTo(11);
+                assertThat(nodes.get(0).log().featureLevel()).isEqualTo(13);
             }
             old.launch();
             old.awaitStarted();
@@ -127,7 +123,7 @@ class ClusterLevelTest {
                 nodes.get(1).launch();
                 nodes.get(1).awaitStarted();
 
-                nodes.get(1).fixture().insist(LATEST);
+                nodes.get(1).fixture().insist(DRAIN);
                 assertThat(nodes.get(1).log().featureLevel()).isEqualTo(FeatureLevel.SUPPORTED);
             }
         }
@@ -143,7 +139,7 @@ class ClusterLevelTest {
                 port.open(old.listen());
 
                 assertThatThrownBy(() -> only.log().changes().add(old.member.http()))
-                        .hasMessageContaining("a server of feature level 13 (expected: at least the cluster's, "
+                        .hasMessageContaining("a server of feature level 14 (expected: at least the cluster's, "
                                 + FeatureLevel.SUPPORTED);
             }
         }

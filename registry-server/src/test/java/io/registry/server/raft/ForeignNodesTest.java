@@ -132,7 +132,7 @@ class ForeignNodesTest {
 
             assertThatThrownBy(() -> client.call(RaftPortMessages.STATUS, new byte[0], PATIENCE_MILLIS))
                     .isInstanceOf(RaftPortClient.Unreached.class);
-            assertThat(client.refusal()).contains("upgrade all members to 1.7.0 first");
+            assertThat(client.refusal()).contains("upgrade all members to 2.0.0 first");
         }
     }
 
@@ -145,7 +145,7 @@ class ForeignNodesTest {
                 caller.send(new RaftPortSocket.Frame(RaftPortMessages.COMMIT_INDEX, new byte[0]));
                 RaftPortSocket.Frame response = caller.receive(PATIENCE_MILLIS);
                 assertThat(response.kind()).isEqualTo(RaftPortServer.REFUSED);
-                assertThat(response.content()).asString().contains("upgrade all members to 1.7.0 first");
+                assertThat(response.content()).asString().contains("upgrade all members to 2.0.0 first");
             }
         }
     }

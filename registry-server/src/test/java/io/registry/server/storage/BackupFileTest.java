@@ -95,7 +95,7 @@ class BackupFileTest {
                         .sum());
         assertThat(state.accounts().keys()).isNotEmpty();
         assertThat(store.state().portable()).isEqualTo(state.portable());
-        assertThat(bytes(store.state())).isEqualTo(bytes(state));
+        assertThat(bytes(store.state())).isEqualTo(bytes(state.portable()));
     }
 
     @Test
@@ -614,7 +614,7 @@ class BackupFileTest {
         return new Restore(log, store, historyBytesMax, LOGIN_LIFE, "member"::equals, () -> 1);
     }
 
-    /** A log that loses its leader after a number of changes. */
+    /** A log that loses its leader after a number of changes. It drops the keys for logins; see {@link RestoredLoginsTest}. */
     private static class ShortLog implements FakeLog {
 
         private final PersistentStore store;
@@ -627,6 +627,9 @@ class BackupFileTest {
 
         @Override
         public CompletionStage<CommandResult> propose(PersistentCommand command) {
+            if (command instanceof AccountCommand.AcceptKey) {
+                return CompletableFuture.completedFuture(CommandResult.DONE);
+            }
             if (left-- <= 0) {
                 return CompletableFuture.failedFuture(new RegistryException(ErrorCode.NO_LEADER, "gone"));
             }

@@ -3,7 +3,6 @@ package io.registry.server.storage;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.registry.server.auth.Principal;
 import io.registry.server.auth.Secrets;
@@ -12,13 +11,8 @@ import io.registry.server.core.FakeLog;
 import io.registry.server.core.model.account.ApiToken;
 import io.registry.server.core.model.account.SigningKey;
 import io.registry.server.core.model.account.VerifyingKey;
-import io.registry.server.core.model.config.ConfigEdit;
-import io.registry.server.core.model.config.ConfigKey;
-import io.registry.server.core.model.config.WriteContext;
 import io.registry.server.core.persistent.AccountCommand;
 import io.registry.server.core.persistent.CommandResult;
-import io.registry.server.core.persistent.ConfigCommand;
-import io.registry.server.core.persistent.ConfigStep;
 import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentState;
@@ -28,7 +22,6 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
@@ -177,40 +170,6 @@ class RestoredLoginsTest {
                         .restore(backup)
                         .problem(login))
                 .isEqualTo(OTHER_KEY);
-    }
-
-    @Test
-    void untilTheFinalizationLoginsAndBackupsAreThoseOfTheReleaseBefore() throws IOException {
-        production.store.apply(FeatureLevel.commit(FeatureLevel.BASELINE));
-        String login = production.logIn();
-        List<VerifyingKey> keys = new ArrayList<>();
-        production.backup().readKeys(keys::add);
-        assertThat(keys).isEmpty();
-        assertThat(payload(login)).matches("\\{\"sub\":\"shop\",\"exp\":\\d+,\"ver\":\"\\w+\"}");
-
-        production.store.apply(FeatureLevel.commit(FeatureLevel.VERSION_2_0));
-
-        assertThat(production.problem(login)).isNull();
-        assertThat(new Cluster().restore(production.backup()).problem(production.logIn()))
-                .isNull();
-    }
-
-    @Test
-    void aBackupWithChangeSetsIsRefusedWholeUntilTheFinalization() throws IOException {
-        ConfigStep step = new ConfigStep(
-                new ConfigKey("", "G", "a"), null, new ConfigEdit("a", "md5", null, "", null, "", null, null), 1, 0);
-        production.store.apply(
-                new ConfigCommand.ChangeConfigs(List.of(step), new WriteContext("", "", now, 1, 10, 1 << 20)));
-        BackupFile backup = production.backup();
-        Cluster upgraded = new Cluster();
-        upgraded.store.apply(FeatureLevel.commit(FeatureLevel.BASELINE));
-        PersistentState before = upgraded.store.state();
-
-        assertThatThrownBy(() -> upgraded.restore(backup)).hasMessageContaining("upgrade finalize");
-
-        assertThat(upgraded.store.state()).isSameAs(before);
-        upgraded.store.apply(FeatureLevel.commit(FeatureLevel.VERSION_2_0));
-        assertThat(upgraded.restore(backup).store.state().configuration()).containsKey(step.key());
     }
 
     /** A later version must sign with the same pair, or the backups of this one would not verify its logins. */

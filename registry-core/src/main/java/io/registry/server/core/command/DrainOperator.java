@@ -196,8 +196,7 @@ public final class DrainOperator {
 
     private CompletionStage<Drain> start(Drain resolved) {
         List<Drain> earlier = find(resolved.id());
-        // Extending a client's drain must not release the addresses that it has stopped publishing. Each spelling of an
-        // address stays too, because members of 1.7.0 compare texts. That goes in 2.1.0.
+        // Extending a client's drain must not release the addresses that it has stopped publishing.
         Set<Drain.Address> addresses = new LinkedHashSet<>(resolved.addresses());
         earlier.forEach(each -> addresses.addAll(each.addresses()));
         String id = earlier.isEmpty() ? resolved.id() : earlier.get(0).id();

@@ -105,7 +105,7 @@ public final class OverrideOperator {
                                 + " is not there (expected: one that is, or scope=address)");
             }
             List<OverrideTarget> replaced = new ArrayList<>(stored(service, target));
-            // Members of 1.7.0 compare texts, so the spelling of the instance comes first. That goes in 2.1.0.
+            // If an address is registered twice, the spelling says which incarnation is meant.
             OverrideTarget spelled = registered != null ? registered : replaced.isEmpty() ? target : replaced.get(0);
             replaced.remove(spelled);
             checkRoom(service, spelled);

@@ -107,7 +107,7 @@ public record ChangeSet(List<Item> items, String message) {
     /**
      * The verdict on a set.
      *
-     * @param id that of its versions; null if it is refused or changes nothing, and until an upgrade is finalized
+     * @param id that of its versions; null if it is refused or changes nothing
      * @param outcomes in the order of the items
      */
     public record Result(@Nullable String id, List<Outcome> outcomes) {

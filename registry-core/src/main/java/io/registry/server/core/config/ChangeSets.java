@@ -14,10 +14,8 @@ import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.WriteContext;
 import io.registry.server.core.persistent.CommandResult;
-import io.registry.server.core.persistent.ConfigCommand;
 import io.registry.server.core.persistent.ConfigCommand.ChangeConfigs;
 import io.registry.server.core.persistent.ConfigStep;
-import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.core.persistent.PersistentStore;
@@ -46,9 +44,8 @@ public final class ChangeSets {
      *
      * @param result what {@link #apply} gives, unless another write comes between
      * @param command has a step for each item that is not at fault
-     * @param found the state that was checked
      */
-    public record Checked(Result result, ChangeConfigs command, PersistentState found) {
+    public record Checked(Result result, ChangeConfigs command) {
 
         public List<Outcome> outcomes() {
             return result.outcomes();
@@ -65,16 +62,6 @@ public final class ChangeSets {
         this.log = log;
         this.ids = ids;
         this.configuration = configuration;
-    }
-
-    /** Returns how many entries {@link #apply} takes now. */
-    public int entriesMax() {
-        return isFinalized() ? ChangeSet.ENTRIES_MAX : 1;
-    }
-
-    /** This condition goes in 2.1.0. */
-    private boolean isFinalized() {
-        return log.featureLevel() >= FeatureLevel.VERSION_2_0;
     }
 
     /** Like the other form, for a caller that may change all entries. */
@@ -107,11 +94,9 @@ public final class ChangeSets {
         }
         checkBytes(steps);
         configuration.checkRoom(count(outcomes, Action.CREATED) - count(outcomes, Action.DELETED));
-        boolean hasId = isFinalized()
-                && steps.size() == outcomes.size()
-                && outcomes.stream().anyMatch(Outcome::changes);
+        boolean hasId = steps.size() == outcomes.size() && outcomes.stream().anyMatch(Outcome::changes);
         Result result = new Result(hasId ? ChangeSetMark.idOf(context.writeId()) : null, outcomes);
-        return new Checked(result, new ChangeConfigs(steps, context), state);
+        return new Checked(result, new ChangeConfigs(steps, context));
     }
 
     private ConfigStep step(Item item, PersistentState state) {
@@ -188,28 +173,14 @@ public final class ChangeSets {
     /**
      * Writes a set, unless an item is at fault or its entry has changed since the check.
      *
-     * @throws RegistryException {@code NOT_READY} for more than {@link #entriesMax} entries, and as a publication does
+     * @throws RegistryException as a publication does
      */
     public CompletionStage<Result> apply(Checked checked) {
         if (checked.result().isRefused()) {
             return CompletableFuture.completedFuture(checked.result());
         }
-        return log.propose(isFinalized() || checked.outcomes().size() > 1 ? checked.command() : single(checked))
+        return log.propose(checked.command())
                 .thenApply(done -> done == CommandResult.DONE ? checked.result() : overtaken(checked));
-    }
-
-    /** The same for members of 1.7.0, except that a publication misses a concurrent deletion. This goes in 2.1.0. */
-    private static ConfigCommand single(Checked checked) {
-        ConfigStep step = checked.command().steps().get(0);
-        WriteContext context = checked.command().context();
-        ConfigEntry before = checked.found().configuration().get(step.key());
-        String md5 = before == null ? "" : before.md5();
-        if (step.edit() != null) {
-            return new ConfigCommand.PublishConfig(step.key(), step.edit(), md5, context);
-        }
-        return step.versionId() == 0
-                ? new ConfigCommand.DeleteConfigIf(step.key(), md5, context)
-                : new ConfigCommand.RollBackConfig(step.key(), step.versionId(), md5, context);
     }
 
     /** An entry that was created and deleted again leaves no trace of the conflict, so then all are named. */

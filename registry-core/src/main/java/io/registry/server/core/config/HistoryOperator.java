@@ -17,7 +17,6 @@ import io.registry.server.core.model.config.WriteContext;
 import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.ConfigCommand;
 import io.registry.server.core.persistent.ConfigStep;
-import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.core.persistent.PersistentStore;
@@ -317,7 +316,7 @@ public final class HistoryOperator {
         });
     }
 
-    /** {@code changeSetId} is null if nothing has changed, or before the upgrade from 1.7.0 is finalized. */
+    /** {@code changeSetId} is null if nothing has changed. */
     public record Rewound(Rewind plan, @Nullable String changeSetId) {}
 
     private CompletionStage<Rewound> rewind(Origin origin, int attempts, Function<WriteContext, Rewind> planner) {
@@ -327,7 +326,7 @@ public final class HistoryOperator {
             if (plan.steps().isEmpty()) {
                 return CompletableFuture.completedFuture(new Rewound(plan, null));
             }
-            String id = log.featureLevel() >= FeatureLevel.VERSION_2_0 ? ChangeSetMark.idOf(context.writeId()) : null;
+            String id = ChangeSetMark.idOf(context.writeId());
             return log.propose(command(plan, context)).thenCompose(result -> {
                 if (result == CommandResult.DONE) {
                     return CompletableFuture.completedFuture(new Rewound(plan, id));

@@ -225,7 +225,7 @@ public enum Fault {
         return restore(error.code(), message, of(error) + " " + AT_ENTRY.with(entry));
     }
 
-    /** Returns the error of a fault that was passed on. An empty one, as from a member of 1.7.0, leaves only the code. */
+    /** Returns the error of a fault that was passed on. An empty one leaves only the code. */
     public static RegistryException restore(ErrorCode code, String message, String fault) {
         return fault.isEmpty() ? new RegistryException(code, message) : new Explained(code, message, fault);
     }

@@ -245,11 +245,6 @@ public sealed interface AccountCommand extends PersistentCommand {
     /** Accepts the logins that the cluster of a backup has issued, until the key expires. */
     record AcceptKey(VerifyingKey key) implements AccountCommand {
         @Override
-        public int featureLevel() {
-            return FeatureLevel.VERSION_2_0;
-        }
-
-        @Override
         public PersistentChange applyTo(StateEditor editor) {
             return editor.set(AccountStorage.VERIFYING_KEYS, key.id(), key);
         }

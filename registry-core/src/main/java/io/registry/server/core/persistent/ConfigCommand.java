@@ -163,11 +163,6 @@ public sealed interface ConfigCommand extends PersistentCommand {
     /** A change set: takes all steps and records their versions, or takes none. */
     record ChangeConfigs(List<ConfigStep> steps, WriteContext context) implements Versioned {
         @Override
-        public int featureLevel() {
-            return FeatureLevel.VERSION_2_0;
-        }
-
-        @Override
         public PersistentChange applyTo(StateEditor editor) {
             PersistentState state = editor.state();
             if (!steps.stream().allMatch(step -> step.fits(state))) {
@@ -222,11 +217,6 @@ public sealed interface ConfigCommand extends PersistentCommand {
             ConfigVersion shared = version.sharing(
                     version.key(), editor.state().configuration().get(version.key()));
             return editor.setHistory(history.with(history.marks().interrupted()).plus(shared));
-        }
-
-        @Override
-        public int featureLevel() {
-            return version.changeSet() == null ? FeatureLevel.BASELINE : FeatureLevel.VERSION_2_0;
         }
 
         @Override

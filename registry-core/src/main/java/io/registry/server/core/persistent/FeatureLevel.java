@@ -9,14 +9,17 @@ package io.registry.server.core.persistent;
  */
 public final class FeatureLevel {
 
-    /** The level of 1.7.0. A cluster that has stored a lower one commits this before its first write. */
-    public static final int BASELINE = 13;
-
-    /** What a member of 1.7.0 cannot read. It becomes the baseline in 2.1.0, and proposers then ask for it no more. */
+    /** The level of 2.0.0, from which logs are replayed by its rules. */
     public static final int VERSION_2_0 = 14;
 
+    /** What a member of 2.0.0 cannot read. It becomes the baseline in 2.2.0, and proposers then ask for it no more. */
+    public static final int VERSION_2_1 = 15;
+
+    /** The level of the previous release. A cluster that has stored a lower one commits this before its first write. */
+    public static final int BASELINE = VERSION_2_0;
+
     /** The highest level that this server supports. */
-    public static final int SUPPORTED = VERSION_2_0;
+    public static final int SUPPORTED = VERSION_2_1;
 
     private FeatureLevel() {}
 

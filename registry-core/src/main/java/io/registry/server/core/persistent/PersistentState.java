@@ -264,7 +264,7 @@ public record PersistentState(
         return !md5.isEmpty() && isLost(key) && !deletions.contains(key, md5);
     }
 
-    /** Whether commands apply as they do from 2.0.0 on. Members of 1.7.0, and their logs, lack those rules. */
+    /** Whether commands apply as they do from 2.0.0 on. The logs of earlier releases lack those rules. */
     boolean isVersion2() {
         return FeatureLevel.of(this) >= FeatureLevel.VERSION_2_0;
     }

@@ -3,8 +3,6 @@ package io.registry.server.core.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.registry.api.error.ErrorCode;
-import io.registry.api.error.RegistryException;
 import io.registry.server.core.FakeLog;
 import io.registry.server.core.config.ChangeSet.Action;
 import io.registry.server.core.config.ChangeSet.Item;
@@ -70,16 +68,8 @@ class ChangeSetsTest {
     private final PersistentLog log = new FakeLog() {
         @Override
         public CompletionStage<CommandResult> propose(PersistentCommand command) {
-            if (command.featureLevel() > featureLevel()) {
-                throw new RegistryException(ErrorCode.NOT_READY, "needs level " + command.featureLevel());
-            }
             proposals.add(new Proposal(CommandCodec.encode(command), new CompletableFuture<>()));
             return proposals.get(proposals.size() - 1).done();
-        }
-
-        @Override
-        public int featureLevel() {
-            return FeatureLevel.of(store.state());
         }
     };
 
@@ -195,26 +185,6 @@ class ChangeSetsTest {
                     .containsExactlyInAnyOrderElementsOf(altered);
         }
         return false;
-    }
-
-    @Test
-    void untilTheUpgradeIsFinalizedASetHasOneEntryAndKeepsItsCondition() {
-        store.apply(FeatureLevel.commit(FeatureLevel.BASELINE));
-        assertThat(sets.entriesMax()).isOne();
-        assertThatThrownBy(() -> write(Item.put(A, "", draft("a")), Item.put(B, "", draft("b"))))
-                .hasMessageContaining("needs level 14");
-
-        var overtaken = sets.check(ALICE, new ChangeSet(List.of(Item.put(A, "", draft("late"))), ""));
-        assertThat(write(Item.put(A, "", draft("a"))).id()).isNull();
-        assertThat(committed(sets.apply(overtaken)).outcomes())
-                .map(Outcome::action)
-                .containsExactly(Action.CONFLICT);
-        write(Item.delete(A, md5(A)));
-        assertThat(text(A)).isNull();
-        write(Item.restore("", store.state().history().versions(A).get(0)));
-
-        assertThat(text(A)).isEqualTo("a");
-        assertThat(store.state().history().all()).hasSize(3).allMatch(version -> version.changeSet() == null);
     }
 
     @Test

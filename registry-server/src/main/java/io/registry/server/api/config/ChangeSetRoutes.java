@@ -131,8 +131,7 @@ final class ChangeSetRoutes {
     private Operation limitsOperation() {
         return Operation.of("Tells how many entries, and how many bytes of JSON, a change set may have now.", call -> {
                     call.await(configuration.catchUp());
-                    return RecordJson.success(
-                            new ChangeSetLimits(changeSets.sets().entriesMax(), ChangeSet.BYTES_MAX));
+                    return RecordJson.success(new ChangeSetLimits(ChangeSet.ENTRIES_MAX, ChangeSet.BYTES_MAX));
                 })
                 .returns(ChangeSetLimits.class);
     }

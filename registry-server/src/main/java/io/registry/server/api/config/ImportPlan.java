@@ -18,9 +18,8 @@ import org.jspecify.annotations.Nullable;
  * The entries of an import or a clone beside those that are stored.
  *
  * @param token changes with any entry on either side
- * @param entriesMax of one change set
  */
-record ImportPlan(List<Step> steps, String token, int entriesMax) {
+record ImportPlan(List<Step> steps, String token) {
 
     /** What encryption adds to a text, apart from doubling it. */
     private static final int PADDING_MAX = 64;
@@ -58,8 +57,7 @@ record ImportPlan(List<Step> steps, String token, int entriesMax) {
         });
         configuration.checkRoom(
                 (int) steps.stream().filter(step -> step.before() == null).count());
-        return new ImportPlan(
-                steps, token.hash().toString(), configuration.changeSets().entriesMax());
+        return new ImportPlan(steps, token.hash().toString());
     }
 
     /** Returns the change sets that create the new entries, and with {@code replacing} write those that differ. */
@@ -69,7 +67,9 @@ record ImportPlan(List<Step> steps, String token, int entriesMax) {
         long bytes = 0;
         for (Step step : steps) {
             if (step.before() == null || replacing && !step.differences().isEmpty()) {
-                if (sets.isEmpty() || last.size() == entriesMax || bytes + step.bytes() > ChangeSet.BYTES_MAX) {
+                if (sets.isEmpty()
+                        || last.size() == ChangeSet.ENTRIES_MAX
+                        || bytes + step.bytes() > ChangeSet.BYTES_MAX) {
                     last = new ArrayList<>();
                     sets.add(last);
                     bytes = 0;

@@ -227,8 +227,7 @@ public abstract class FolderCommand extends ConfigCommand {
                 plan.requireNoErrors(terminal, NOTHING);
                 if (sets.size() > 1) {
                     terminal.note("the " + plan.steps.size() + " changes are made in " + sets.size()
-                            + " parts, and not as one: "
-                            + "a change set has a limited size, and only one entry until an upgrade is finalized");
+                            + " parts, and not as one: a change set has a limited size");
                 }
                 confirm(terminal, toConfirm);
                 if (wait.isOn()) {

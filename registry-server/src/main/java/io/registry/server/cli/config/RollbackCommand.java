@@ -79,7 +79,7 @@ public final class RollbackCommand extends EntryCommand {
         Entry latest = store.latestChange(key)
                 .orElseThrow(() -> new CommandFailure(
                         present == null ? noSuchEntry(key) : name + ": the history has no change to undo"));
-        // Undoing an unfinished rollback would bring back the bad text, and a member of 1.7.0 lists both writes.
+        // Undoing an unfinished rollback would bring back the bad text.
         if (TwoWrites.isMarked(latest.field("message"))) {
             throw new CommandFailure(name + ": the latest change is only a part of a rollback (expected: VERSION)");
         }

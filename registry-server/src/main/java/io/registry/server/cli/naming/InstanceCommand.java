@@ -145,8 +145,7 @@ public abstract class InstanceCommand extends ServiceCommand {
                             && row.at("/shown/weight").asDouble(0) > 0)
                     .filter(row -> !Address.of(row).isSameAs(target))
                     .count();
-            // A server of 1.7.0 does not say it. That default goes in 2.1.0.
-            if (known.path("lastServing").asBoolean(others == 0)) {
+            if (known.path("lastServing").asBoolean(false)) {
                 Withdrawal.warnOfEmptied(terminal, known.at("/instance/service"));
             }
             if (withdrawal.dryRun) {

@@ -100,7 +100,7 @@ public final class RaftPortMessages {
     }
 
     static final String UNINTRODUCED =
-            "a server that does not name its cluster (expected: one that does; upgrade all members to 1.7.0 first)";
+            "a server that does not name its cluster (expected: one that does; upgrade all members to 2.0.0 first)";
 
     private RaftPortMessages() {}
 

@@ -258,18 +258,9 @@ class LostEntriesTest {
 
     @Test
     @Tag("slow")
-    void deletionsArriveBeforeAndAfterAnUpgradeIsFinalized() throws IOException {
+    void aClusterBelowTheBaselineTellsDeletedEntriesFromLostOnesAtOnce() throws IOException {
         try (TestServer server = ReleasedData.open(ReleasedVersion.V1_7_0);
                 ConfigClient holder = ConfigClient.on(server, group)) {
-            holder.publish("before", "limit=5");
-            holder.ask("ConfigRemoveRequest", "before");
-            assertThat(stale(holder, "before")).containsExactly("before");
-
-            server.http()
-                    .as("nacos", "password of the release")
-                    .post("/v3/admin/core/cluster/upgrade/finalize")
-                    .ok();
-
             holder.publish("after", "limit=5");
             holder.ask("ConfigRemoveRequest", "after");
             assertThat(stale(holder, "after", "lost")).containsExactly("after");

@@ -65,7 +65,7 @@ class UpgradeTest {
                     .contains("127.0.1.4");
             server.http().header("Authorization", RELEASED_LOGIN).post("/v1/ns/service?serviceName=upgraded");
             assertThat(get(server, "/v1/ns/service?serviceName=upgraded")).contains("\"name\":\"upgraded\"");
-            assertThat(get(server, "/v3/admin/core/state/summary")).contains("\"featureLevel\":13,");
+            assertThat(get(server, "/v3/admin/core/state/summary")).contains("\"featureLevel\":14,");
         }
     }
 
