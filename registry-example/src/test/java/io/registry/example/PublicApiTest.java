@@ -36,7 +36,7 @@ class PublicApiTest {
 
     @Test
     void noReleasedTypeIsBroken() throws IOException {
-        PublicApi released = PublicApi.parse(Files.readAllLines(Path.of("src/test/resources/api/1.7.0.txt")));
+        PublicApi released = PublicApi.parse(Files.readAllLines(Path.of("src/test/resources/api/2.0.0.txt")));
 
         assertThat(released.declarations()).containsKey("io.registry.api.NamingService#close(): void");
         assertThat(now.breaksSince(released)).isEmpty();

@@ -24,7 +24,7 @@ class StatusCommandTest {
 
     @Test
     void aServerWithoutBackupsAndTlsGetsNoLine() throws IOException {
-        assertThat(linesFor("{'address':'a','figures':{'version':'1.7.0'}}")).isEmpty();
+        assertThat(linesFor("{'address':'a','figures':{'version':'2.0.0'}}")).isEmpty();
     }
 
     @Test

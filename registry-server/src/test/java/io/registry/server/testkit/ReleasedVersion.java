@@ -17,7 +17,8 @@ public enum ReleasedVersion {
     V1_4_0("1.4.0", "d874b6b7"),
     V1_5_0("1.5.0", "314970d6"),
     V1_6_0("1.6.0", "1e1d9b58"),
-    V1_7_0("1.7.0", "b7a2ae3a");
+    V1_7_0("1.7.0", "b7a2ae3a"),
+    V2_0_0("2.0.0", "987c1b36");
 
     private final String version;
     private final String commit;

@@ -12,10 +12,13 @@ import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.springframework.util.DigestUtils;
 
 /**
  * Opens files that the jars of releases wrote: a data directory, a backup of the same state, and that server's
@@ -49,6 +52,13 @@ import org.junit.jupiter.params.provider.EnumSource;
  *
  * <p>1.7.0, which has no new kind of record, opened that directory. It stored an entry and an instance before and after
  * a snapshot of its own.
+ *
+ * <p>2.0.0 opened that directory and finalized the upgrade, to level 14. Before and after its snapshot, it filled three
+ * namespaces alike: with change sets, a healing undo, rollback and deletion, and a gray release without a base text. It was
+ * killed between the two writes of a second undo, rollback and deletion, whose entries are named "half-". The namespaces
+ * "-halted" stayed so. It rewound "-rewound" across all of that, and "-between" to a moment between the writes of the
+ * finished deletion. The history of "erased.yaml" is purged, so only its tombstone tells that it was deleted. Backups
+ * have no tombstones.
  */
 @Tag("restarts")
 @Tag("slow")
@@ -66,6 +76,11 @@ class UpgradeTest {
             server.http().header("Authorization", RELEASED_LOGIN).post("/v1/ns/service?serviceName=upgraded");
             assertThat(get(server, "/v1/ns/service?serviceName=upgraded")).contains("\"name\":\"upgraded\"");
             assertThat(get(server, "/v3/admin/core/state/summary")).contains("\"featureLevel\":14,");
+            if (release.isAtLeast(ReleasedVersion.V2_0_0)) {
+                assertDeletedAndNotLost(
+                        server, "snapshot-halted", "added", "removed", "deleted", "erased", "gray-only");
+                assertDeletedAndNotLost(server, "tail-halted", "added", "removed", "deleted", "gray-only");
+            }
         }
     }
 
@@ -158,6 +173,24 @@ class UpgradeTest {
                     .as("subjects of revoked JWTs")
                     .contains("snapshot-leaver", "tail-leaver");
         }
+    }
+
+    /** A listener that has the text of the stopped gray release is told of these entries, and not of one that never existed. */
+    private static void assertDeletedAndNotLost(TestServer server, String namespace, String... names) {
+        String md5 = DigestUtils.md5DigestAsHex("limit: gray\n".getBytes(StandardCharsets.UTF_8));
+        String lines = Stream.concat(Stream.of(names), Stream.of("never"))
+                .map(name -> String.join("\u0002", name + ".yaml", "DEFAULT_GROUP", md5, namespace) + "\u0001")
+                .collect(Collectors.joining());
+
+        String changed = server.http()
+                .header("Authorization", RELEASED_LOGIN)
+                .form("Listening-Configs", lines)
+                .post("/v1/cs/configs/listener")
+                .ok();
+
+        assertThat(List.of(changed.strip().split("%01")))
+                .map(line -> line.replaceFirst("\\.yaml%02.*", ""))
+                .containsExactly(names);
     }
 
     private static void assertOnlyKeptTokensWork(TestServer server, ReleasedVersion release) throws IOException {
