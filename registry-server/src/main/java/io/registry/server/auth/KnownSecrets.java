@@ -36,7 +36,8 @@ public final class KnownSecrets {
                     + "|%([A-Z][A-Z0-9_]+|[a-z_]{2,})%)[\"']?$"));
 
     /** From the defaults and examples of Nacos. Each is whole groups of three bytes, so its Base64 is a prefix too. */
-    private static final List<String> PUBLISHED = Stream.of("SecretKey012345678", "ThisIsMyCustomSecretKey0123456")
+    private static final List<String> PUBLISHED = Stream.of(
+                    "SecretKey012345678", "ThisIsMyCustomSecretKey0123456", "ThisIsCustomSecretKey0InItsVerySa")
             .flatMap(start ->
                     Stream.of(start, Base64.getEncoder().encodeToString(start.getBytes(StandardCharsets.US_ASCII))))
             .toList();

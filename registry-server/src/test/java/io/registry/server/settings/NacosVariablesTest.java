@@ -493,6 +493,7 @@ class NacosVariablesTest {
             NACOS_AUTH_TOKEN=U2VjcmV0S2V5MDEyMzQ1Njc4OTAx         | NACOS_AUTH_TOKEN: a public example
             NACOS_AUTH_TOKEN=VGhpc0lzTXlDdXN0b21TZWNyZXRLZXkwMTIzNDU2Nzg= | NACOS_AUTH_TOKEN: a public example
             NACOS_AUTH_TOKEN=VGhpc0lzTXlDdXN0b21TZWNyZXRLZXkwMTIzNDU2Nzg | NACOS_AUTH_TOKEN: a public example
+            NACOS_AUTH_TOKEN=VGhpc0lzQ3VzdG9tU2VjcmV0S2V5MEluSXRzVmVyeVNhZmU= | NACOS_AUTH_TOKEN: a public example
             NACOS_SERVERS=a b;NACOS_AUTH_IDENTITY_VALUE=${your_identity_value} | NACOS_AUTH_IDENTITY_VALUE: a public example
             NACOS_SERVERS=a b;NACOS_AUTH_IDENTITY_VALUE=security  | NACOS_AUTH_IDENTITY_VALUE: a public example
             NACOS_SERVERS=a b;NACOS_AUTH_IDENTITY_VALUE=2xxx      | NACOS_AUTH_IDENTITY_VALUE: a public example
