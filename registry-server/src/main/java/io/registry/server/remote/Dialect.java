@@ -3,8 +3,10 @@ package io.registry.server.remote;
 import io.registry.server.remote.RemoteServer.Product;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -30,8 +32,20 @@ public record Dialect(Product product, String version) {
     private static final Pattern VERSION = Pattern.compile("[1-9]\\.[\\w.+-]{1,30}");
     private static final Pattern NUMBER = Pattern.compile("\\d{1,9}");
 
+    /** A state is parsed as a whole, and has about 1 KB. */
+    private static final int STATE_BYTES_MAX = 64 << 10;
+
+    /** Like {@link #of}, but returns nothing if the body states no version. */
+    public static Optional<Dialect> statedIn(String path, byte[] body) {
+        try {
+            return body.length > STATE_BYTES_MAX ? Optional.empty() : Optional.of(of(path, Json.parse(body), ""));
+        } catch (RemoteException | JacksonException e) {
+            return Optional.empty();
+        }
+    }
+
     /** Reads the answer to one of the {@link #STATES}, with or without its envelope. */
-    public static Dialect of(String path, JsonNode answer, String address) throws RemoteException {
+    static Dialect of(String path, JsonNode answer, String address) throws RemoteException {
         String version = Json.text(RemoteServer.data(answer), "version");
         if (!VERSION.matcher(version).matches()) {
             throw RemoteException.unusable(address + " states no version");

@@ -7,7 +7,6 @@ import io.registry.api.model.ServiceKey;
 import io.registry.client.runtime.Network;
 import io.registry.client.runtime.Outcome;
 import io.registry.server.remote.Dialect;
-import io.registry.server.remote.Json;
 import io.registry.server.remote.Reasons;
 import io.registry.server.remote.RemoteException;
 import io.registry.server.remote.ServiceLists;
@@ -26,7 +25,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JacksonException;
 
 /**
  * Reads which services the other side has, since no push tells of a new one. Nacos 2 and this project name them in one
@@ -44,9 +42,6 @@ final class ServicePoller {
 
     /** No registry accepts a longer group and name. */
     private static final int NAME_MAX = Names.GROUP_MAX + Names.SERVICE_MAX;
-
-    /** A state is parsed as a whole, and has about 1 KB. */
-    private static final int STATE_BYTES_MAX = 64 << 10;
 
     private static final String NAMES = "/v1/ns/service/names";
     private static final String NAMESPACES = "/v3/admin/core/namespace/list";
@@ -149,13 +144,7 @@ final class ServicePoller {
     }
 
     private static Optional<Dialect> stated(String state, Network.HttpAnswer answer) {
-        try {
-            return answer.succeeded() && answer.body().length <= STATE_BYTES_MAX
-                    ? Optional.of(Dialect.of(state, Json.parse(answer.body()), "the other side"))
-                    : Optional.empty();
-        } catch (RemoteException | JacksonException e) {
-            return Optional.empty();
-        }
+        return answer.succeeded() ? Dialect.statedIn(state, answer.body()) : Optional.empty();
     }
 
     private CompletableFuture<Result> round(Set<String> inUse, boolean v3) {
