@@ -2,6 +2,7 @@ package io.registry.server.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.registry.server.remote.Call;
 import io.registry.server.remote.Json;
@@ -235,6 +236,20 @@ class Nacos33Test {
     }
 
     @Test
+    void anExportRefillsANacosThatHasLostAllButWhatItMakesItself() {
+        publish(there, "G", "base");
+        importing("").ends(0);
+
+        try (Nacos emptied = Nacos.withLogin()) {
+            assumeFalse(emptied.isReal(), "a real Nacos keeps its data");
+            publish(emptied.http(), "skill_enc.61__enc.31", "built in");
+
+            transfer("export --to=", emptied, "--known-as=" + nacos.addresses()).ends(0);
+            emptied.http().get(entry(CONFIG)).expect(200);
+        }
+    }
+
+    @Test
     void anEndpointOfAnAgentThatThisServerRefusesOnlyGetsAWarning() {
         try (Application agent = Application.at(nacos).in(namespace).inGroup("agent-endpoints")) {
             agent.register("planner", List.of(Application.instance("127.0.5.1").put("clusterName", "a_b")));
@@ -258,18 +273,18 @@ class Nacos33Test {
     }
 
     private TransferRun importing(String options) {
-        return transfer("import --from=", options);
+        return transfer("import --from=", nacos, options);
     }
 
     private TransferRun exporting(String options) {
-        return transfer("export --to=", options);
+        return transfer("export --to=", nacos, options);
     }
 
-    private TransferRun transfer(String command, String options) {
+    private TransferRun transfer(String command, Nacos other, String options) {
         return new TransferRun(
-                command + nacos.addresses() + " --server=" + server.address() + " --namespaces=" + namespace + " "
+                command + other.addresses() + " --server=" + server.address() + " --namespaces=" + namespace + " "
                         + options,
-                nacos.password());
+                other.password());
     }
 
     private String entry(String path) {

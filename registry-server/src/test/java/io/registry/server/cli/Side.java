@@ -101,7 +101,14 @@ record Side(String address, String password, RemoteServer server) {
     }
 
     void stopBeta(String namespace, String dataId) {
-        call(asClient("DELETE", namespace, dataId).with("beta", true));
+        call(
+                server.speaksV3()
+                        ? about("DELETE", "v3/admin/cs/config/beta", namespace, dataId)
+                        : asClient("DELETE", namespace, dataId).with("beta", true));
+    }
+
+    private Call about(String method, String path, String namespace, String dataId) {
+        return Call.of(method, path).with(entry(method, namespace, dataId).params());
     }
 
     Call asClient(String method, String namespace, String dataId) {
@@ -110,18 +117,32 @@ record Side(String address, String password, RemoteServer server) {
 
     /** Waits until a client with this header gets a text, since Nacos answers from a cache. */
     void serves(String namespace, String dataId, String header, String value, String text) {
-        Call call = asClient("GET", namespace, dataId);
         Map<String, String> headers = new HashMap<>(Map.of("X-Real-IP", "10.9.9.9"));
         headers.put(header, value);
         Await.until(value + " gets " + text, Duration.ofSeconds(30), () -> {
             try {
-                return server.text(call.withHeaders(headers)).equals(text);
+                return served(namespace, dataId, headers).equals(text);
             } catch (RemoteException absent) {
                 return false;
             } catch (InterruptedException e) {
                 throw new AssertionError(e);
             }
         });
+    }
+
+    /** The clients' call of v3 takes no tag, so an administrator's call shows that text. */
+    private String served(String namespace, String dataId, Map<String, String> headers)
+            throws RemoteException, InterruptedException {
+        if (server.dialect().servesTagsInV1()) {
+            return server.text(asClient("GET", namespace, dataId).withHeaders(headers));
+        }
+        String tag = headers.get("Vipserver-Tag");
+        JsonNode tagged = tag == null
+                ? null
+                : server.find(about("GET", "v3/admin/cs/config/gray", namespace, dataId)
+                        .with("grayName", "tag_" + tag));
+        Call read = about("GET", "v3/client/cs/config", namespace, dataId).withHeaders(headers);
+        return Json.text(tagged == null ? server.call(read) : tagged, "content");
     }
 
     /** Returns a call about a service, or about a cluster or an instance of it. */

@@ -673,7 +673,11 @@ class TransferTest {
         AtomicInteger reads = new AtomicInteger();
         CompletableFuture<Boolean> failure = new CompletableFuture<>();
         try (Stub source = new Stub(exchange -> {
-                    if (exchange.getRequestURI().toString().contains("dataId=e") && reads.incrementAndGet() > copied) {
+                    String url = exchange.getRequestURI().toString();
+                    // Nacos is also asked about each entry's gray releases.
+                    if (url.contains("dataId=e")
+                            && !url.matches(".*(beta|history).*")
+                            && reads.incrementAndGet() > copied) {
                         failure.join();
                         RecordedNacos.send(exchange, 503, "stopping");
                     } else {
@@ -943,8 +947,11 @@ class TransferTest {
         here.call(here.instance("POST", namespace, "web", "127.0.2.1").with(LASTING));
 
         assertThat(importing(namespace, "").ends(1)).contains("also registered at the target");
-        try (Stub mirrored = new Stub(exchange ->
-                Stub.forward(exchange, there, body -> body.replace("\"instanceId\":\"", "\"instanceId\":\"mirror:")))) {
+        try (Stub mirrored = new Stub(exchange -> Stub.forward(
+                exchange,
+                there,
+                body -> body.replace("\"instanceId\"", "\"formerId\"")
+                        .replace("\"ip\":", "\"instanceId\":\"mirror:a\",\"ip\":")))) {
             importing(mirrored.address(), here.address(), namespace, "--overwrite")
                     .ends(0);
         }
