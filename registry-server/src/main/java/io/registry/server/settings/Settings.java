@@ -6,6 +6,7 @@ import io.registry.server.auth.KnownSecrets;
 import io.registry.server.auth.NewPasswords;
 import io.registry.server.cli.TransferCommand;
 import io.registry.server.cli.shell.ServerOptions;
+import io.registry.server.codec.Spelling;
 import io.registry.server.codec.UntrustedText;
 import io.registry.server.net.ip.IpNetworks;
 import java.io.File;
@@ -585,23 +586,10 @@ public final class Settings {
     private String nearest(String key) {
         String letters = letters(key);
         return read.keySet().stream()
-                .filter(name -> similar(letters(name), letters) || dots(name).endsWith("." + key))
+                .filter(name -> Spelling.isSimilar(letters(name), letters, 3)
+                        || dots(name).endsWith("." + key))
                 .findFirst()
                 .orElse("");
-    }
-
-    /** Two names are similar that are the same but for a few letters in one place. */
-    private static boolean similar(String one, String other) {
-        int shorter = Math.min(one.length(), other.length());
-        int begin = 0;
-        while (begin < shorter && one.charAt(begin) == other.charAt(begin)) {
-            begin++;
-        }
-        int end = 0;
-        while (end < shorter - begin && one.charAt(one.length() - 1 - end) == other.charAt(other.length() - 1 - end)) {
-            end++;
-        }
-        return begin + end >= Math.max(one.length(), other.length()) - 3;
     }
 
     private @Nullable Given take(String name, String fallback) {

@@ -249,7 +249,8 @@ class AccessCommandsTest {
             user delete kep                              | NAME: kep (expected:
             role assign keepers nobody                   | nobody
             role unassign keeper kept                    | role: keeper (expected:
-            role unassign keepers kep                    | nothing was removed: kep is no user
+            role unassign keepers kep                    | user 'kep' not found
+            role unassign keepers nobody                 | nothing was removed: nobody is no user
             permission grant keepers r                   | RESOURCE
             permission grant keepers read a:*:*          | read
             permission grant keepers r a:*:* malformed   | malformed

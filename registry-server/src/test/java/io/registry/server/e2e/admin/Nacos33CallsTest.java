@@ -154,10 +154,29 @@ class Nacos33CallsTest {
                         permission("DELETE", name, "prod:*:config/*", "w"),
                         permission("DELETE", name, "*", "rw"),
                         permission("DELETE", upper, "prod:*:config/*", "rw"),
+                        permission("DELETE", name + "s", "prod:*:config/*", "rw"),
                         permission("POST", name, "prod:*:confg/*", "rw"),
+                        http.delete(ROLE, "role", name, "username", name.replace("third", "thrid")),
                         http.delete(ROLE, "role", name + "s", "username", name),
                         http.delete(ROLE, "role", name, "username", upper)))
                 .allSatisfy(answer -> answer.expect(400));
+    }
+
+    @Test
+    void revokingEverythingInAnotherSpellingIsRefused() {
+        http.newUser(name, "*:*:*", "rw");
+
+        permission("DELETE", name, "*", "rw").expect(400);
+    }
+
+    @Test
+    void theFirstRunOfAScriptPassesBesideOthersWithTheSameRights() {
+        http.newUser(name, "prod:*:*", "rw");
+
+        for (String newcomer : List.of(name + "2", Unique.name("newcomer"))) {
+            permission("DELETE", newcomer, "prod:*:*", "rw").ok();
+            http.delete(ROLE, "role", name, "username", newcomer).ok();
+        }
     }
 
     private Http.Response permission(String method, String role, String resource, String action) {
