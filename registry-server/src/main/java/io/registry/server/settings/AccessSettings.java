@@ -50,6 +50,7 @@ public record AccessSettings(
     private static final String UNSET = "not set";
     static final String KEYS = "registry.access.token-keys";
     static final String SESSION_LIFE = "registry.access.session-life";
+    static final Duration SESSION_LIFE_MAX = Duration.ofDays(30);
 
     static AccessSettings read(Settings settings, InetAddress address) {
         String password = settings.password(ADMIN_PASSWORD);
@@ -66,8 +67,7 @@ public record AccessSettings(
         for (String text : settings.list(KEYS, List.of())) {
             keys.add(key(settings, text));
         }
-        Duration life =
-                settings.duration(SESSION_LIFE, Duration.ofHours(5), Duration.ofSeconds(10), Duration.ofDays(30));
+        Duration life = settings.duration(SESSION_LIFE, Duration.ofHours(5), Duration.ofSeconds(10), SESSION_LIFE_MAX);
         int cost = settings.integer("registry.access.bcrypt-cost", BcryptPasswords.COST, 4, BcryptPasswords.COST);
         AccessConfig config = config(settings, address);
         boolean chosen = settings.isSet(MODE) || settings.isSet(CLIENTS);

@@ -3,7 +3,6 @@ package io.registry.server.settings;
 import com.google.common.hash.Hashing;
 import io.registry.server.auth.KnownSecrets;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -42,9 +41,7 @@ final class NacosAccess {
             nacos.set(AccessSettings.KEYS, nacos.take(TOKEN), TOKEN);
         }
         if (!nacos.isOurs(AccessSettings.SESSION_LIFE)) {
-            properties
-                    .take(NacosName.LOGIN_LIFE)
-                    .ifPresent(life -> nacos.offerSeconds(AccessSettings.SESSION_LIFE, life));
+            properties.take(NacosName.LOGIN_LIFE).ifPresent(this::life);
         }
         if (nacos.value(ClusterSettings.SECRET).isEmpty()) {
             secret(cluster);
@@ -108,20 +105,36 @@ final class NacosAccess {
     }
 
     /**
-     * Nacos's image passes the variable as an option, which overrides its files. Where other sources disagree, the one
-     * that demands a login counts.
+     * Where sources disagree, the one that demands a login counts. Nacos's image lets its variable override a file, so
+     * there that choice would lock out the callers of today, and the other one might open the server.
      */
     private Optional<Switch> login(NacosName name) {
-        List<Translation.Value> given = properties.all(name).toList();
-        List<Switch> switches = new ArrayList<>();
-        for (Translation.Value value : given) {
-            if (!(inImage && given.get(0).origin().equals(name.variable()) && NacosProperties.isFiled(value))) {
-                switches.add(new Switch(nacos.isOn(nacos.take(value)), value.origin()));
-            } else if (!value.text().equalsIgnoreCase(given.get(0).text())) {
-                properties.overridden(value, given.get(0));
-            }
+        List<Switch> switches = properties
+                .all(name)
+                .map(value -> new Switch(nacos.isOn(nacos.take(value)), value.origin()))
+                .toList();
+        Optional<Switch> strictest = switches.stream().max(Comparator.comparing(Switch::on));
+        if (inImage && switches.contains(new Switch(false, name.variable()))) {
+            strictest
+                    .filter(each -> each.on() && NacosProperties.isFiled(each.origin()))
+                    .ifPresent(filed -> nacos.refuse(name.variable() + ": false, but " + filed.origin()
+                            + " demands a login (expected: the same value in both, or only one of them)"));
         }
-        return switches.stream().max(Comparator.comparing(Switch::on));
+        return strictest;
+    }
+
+    /** Many files give a login years. This server's are shorter, and clients renew them in time. */
+    private void life(Translation.Value life) {
+        long secondsMax = AccessSettings.SESSION_LIFE_MAX.toSeconds();
+        if (life.text().matches("\\d{1,18}")
+                && Long.parseLong(life.text()) > secondsMax
+                && !life.origin().equals(NacosName.LOGIN_LIFE.variable())) {
+            nacos.warn(life.origin() + ": " + life.text() + ", but a login lasts only " + secondsMax
+                    + " s (expected: at most that)");
+            nacos.set(AccessSettings.SESSION_LIFE, secondsMax + "s", life.origin());
+        } else {
+            nacos.offerSeconds(AccessSettings.SESSION_LIFE, life);
+        }
     }
 
     /** Refuses a token that is public. */

@@ -85,13 +85,13 @@ final class NacosProperties {
 
     /**
      * Returns the value that applies to a setting, without quotes or a comment. The variable of the image wins over
-     * Nacos's files, which mostly just refer to it.
+     * Nacos's files, which mostly just refer to it; a placeholder that is left in one sets nothing.
      */
     Optional<Translation.Value> find(NacosName name) {
         return property(name)
-                .filter(value -> !isFiled(value))
+                .filter(value -> !isFiled(value.origin()))
                 .or(() -> variable(name))
-                .or(() -> property(name))
+                .or(() -> property(name).filter(value -> !value.text().contains("${")))
                 .map(NacosProperties::unquoted)
                 .filter(value -> !value.text().isEmpty());
     }
@@ -101,13 +101,9 @@ final class NacosProperties {
         Optional<Translation.Value> found = find(name).map(nacos::take);
         found.ifPresent(value -> property(name)
                 .filter(other -> !unquoted(other).text().equalsIgnoreCase(value.text()))
-                .ifPresent(other -> overridden(other, value)));
+                .ifPresent(other -> nacos.warn("not used: " + other.origin() + " (expected: the same value as "
+                        + value.origin() + ", which wins)")));
         return found;
-    }
-
-    void overridden(Translation.Value loser, Translation.Value winner) {
-        nacos.warn(
-                "not used: " + loser.origin() + " (expected: the same value as " + winner.origin() + ", which wins)");
     }
 
     /** Returns the values of a setting under all its names and from all sources, for a guard that trusts no order. */
@@ -127,8 +123,8 @@ final class NacosProperties {
                 .findFirst();
     }
 
-    static boolean isFiled(Translation.Value value) {
-        return NacosVariables.PROPERTY_FILES.stream().anyMatch(value.origin()::endsWith);
+    static boolean isFiled(String origin) {
+        return NacosVariables.PROPERTY_FILES.stream().anyMatch(origin::endsWith);
     }
 
     /** Returns the value of the newest property that has one. */

@@ -95,9 +95,9 @@ final class NacosVariables {
         Optional<Value> type = properties.take(NacosName.DEPLOYMENT_TYPE);
         type.filter(value -> !value.text().matches("merged|server"))
                 .ifPresent(value -> nacos.refuse(value, "merged or server; every member serves the console itself"));
+        boolean hasConsole = type.filter(value -> value.text().equals("server")).isEmpty();
         if (!nacos.isOurs(ProbeSettings.PORT)
-                && (inImage || nacos.has(NacosName.CONSOLE_PORT.variable()))
-                && type.filter(value -> value.text().equals("server")).isEmpty()) {
+                && (nacos.has(NacosName.CONSOLE_PORT.variable()) || inImage && hasConsole)) {
             properties
                     .take(NacosName.CONSOLE_PORT)
                     .or(() -> defaultConsolePort(nacos, properties))

@@ -129,14 +129,12 @@ final class Translation {
         refuse(new Value(peek(variable), variable), rule);
     }
 
-    /** Returns whether the step has thrown no error. One that it throws becomes a refusal. */
-    boolean attempt(Runnable step) {
+    /** An error that the step throws becomes a refusal. */
+    void attempt(Runnable step) {
         try {
             step.run();
-            return true;
         } catch (StartupException e) {
             refuse(Objects.requireNonNull(e.getMessage()));
-            return false;
         }
     }
 

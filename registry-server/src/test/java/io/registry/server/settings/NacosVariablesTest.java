@@ -127,6 +127,8 @@ class NacosVariablesTest {
             true  | NACOS_CONSOLE_PORT=tcp://10.0.0.9:1 | nacos.console.port=${NACOS_CONSOLE_PORT:8080} | 8848 | 8080
             true  | NACOS_APPLICATION_PORT=8080         |                                 | 8080  |
             true  | NACOS_DEPLOYMENT_TYPE=server        | nacos.console.port=8080         | 8848  |
+            true  | NACOS_DEPLOYMENT_TYPE=server;NACOS_CONSOLE_PORT=8081 |                | 8848  | 8081
+            true  | A=b                                 | nacos.server.main.port=${UNSET} | 8848  | 8080
             true  | A=b                                 | server.port=18848               | 18848 |
             true  | SERVER_PORT=8850                    | nacos.server.main.port=18848    | 8850  | 8080
             true  | A=b                                 | nacos.server.main.port=18848    | 18848 | 8080
@@ -171,16 +173,33 @@ class NacosVariablesTest {
 
     @Test
     void aVariableThatOverridesTheFileIsNamed() {
-        write(FILE, "nacos.core.auth.enabled=true\nnacos.console.port=8080\nnacos.server.main.port=8848");
+        write(FILE, "nacos.console.port=8080\nnacos.server.main.port=8848");
 
         Start start = start(IMAGE, KEYS, "NACOS_CONSOLE_PORT=8080;NACOS_APPLICATION_PORT=8850");
 
         assertThat(start.warnings())
                 .filteredOn(line -> line.contains("which wins"))
-                .satisfiesExactly(
-                        line -> assertThat(line)
-                                .contains("nacos.server.main.port in " + FILE, "NACOS_APPLICATION_PORT"),
-                        line -> assertThat(line).contains("nacos.core.auth.enabled in " + FILE, "NACOS_AUTH_ENABLE"));
+                .satisfiesExactly(line ->
+                        assertThat(line).contains("nacos.server.main.port in " + FILE, "NACOS_APPLICATION_PORT"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"NACOS_AUTH_ENABLE, nacos.core.auth.enabled", "NACOS_AUTH_ADMIN_ENABLE, nacos.core.auth.admin.enabled"})
+    void aVariableDoesNotOpenWhatTheFileCloses(String variable, String property) {
+        write(FILE, property + "=true");
+
+        assertThatThrownBy(() -> start(IMAGE, KEYS, variable + "=false"))
+                .hasMessageContainingAll(variable + ": false", property + " in " + FILE);
+    }
+
+    @Test
+    void aLoginOfYearsLastsThirtyDays() {
+        write(FILE, "nacos.core.auth.plugin.nacos.token.expire.seconds=315360000");
+
+        Start start = start(IMAGE, KEYS);
+
+        assertThat(start.properties().access().tokenLife()).isEqualTo(Duration.ofDays(30));
+        assertThat(start.warnings()).anyMatch(line -> line.contains("315360000"));
     }
 
     @Test
@@ -339,7 +358,6 @@ class NacosVariablesTest {
             false | NACOS_AUTH_ENABLE=false |                                            | OPEN     | OPEN
             true  | NACOS_AUTH_ENABLE=false |                                            | OPEN     | REQUIRED
             true  | NACOS_AUTH_ENABLE=true  |                                            | REQUIRED | REQUIRED
-            true  | NACOS_AUTH_ENABLE=false | nacos.core.auth.enabled=true               | OPEN     | REQUIRED
             true  | NACOS_AUTH_ENABLE=true  | nacos.core.auth.enabled=false              | REQUIRED | REQUIRED
             false | NACOS_AUTH_ENABLE=false | nacos.console.port=8081                    | OPEN     | REQUIRED
             true  | A=b                     | nacos.core.auth.enabled=false              | OPEN     | REQUIRED
