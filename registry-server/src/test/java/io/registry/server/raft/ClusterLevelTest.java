@@ -3,9 +3,14 @@ package io.registry.server.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.registry.server.core.model.config.ConfigEntry;
+import io.registry.server.core.model.config.ConfigKey;
+import io.registry.server.core.model.config.GrayRelease;
+import io.registry.server.core.model.config.GrayRule;
 import io.registry.server.core.model.naming.Drain;
 import io.registry.server.core.model.naming.InstanceOverride;
 import io.registry.server.core.persistent.CommandResult;
+import io.registry.server.core.persistent.ConfigCommand;
 import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.TrafficCommand;
@@ -30,6 +35,12 @@ class ClusterLevelTest {
 
     private static final PersistentCommand DRAIN = new TrafficCommand.PutDrain(
             new Drain("d", List.of(new Drain.Address("127.0.0.8", 80)), InstanceOverride.NEVER));
+
+    private static final PersistentCommand LATEST = new ConfigCommand.RestoreGray(
+            new ConfigKey("dev", "shop", "a.yaml"),
+            new GrayRelease(
+                    new GrayRule("灰度", GrayRule.Kind.PERCENT, "5"),
+                    new ConfigEntry("d", "e", "yaml", "f", "g", 1, 2, 3)));
 
     @TempDir
     Path directory;
@@ -74,11 +85,11 @@ class ClusterLevelTest {
             old.launch();
             old.awaitStarted();
             old.fixture().insist(DRAIN);
-            assertThat(old.log().featureLevel()).isEqualTo(FeatureLevel.BASELINE);
+            assertThatThrownBy(() -> old.fixture().propose(LATEST))
+                    .hasMessageContainingAll("needs feature level 15", "registry upgrade finalize");
 
             assertThat(finalizeUpgrade(nodes.get(1).fixture())).isEqualTo(FeatureLevel.SUPPORTED);
-            old.fixture().insist(DRAIN);
-            assertThat(old.log().featureLevel()).isEqualTo(FeatureLevel.SUPPORTED);
+            assertThat(old.fixture().propose(LATEST)).isEqualTo(CommandResult.DONE);
         }
     }
 

@@ -240,6 +240,11 @@ public sealed interface ConfigCommand extends PersistentCommand {
             WriteContext context)
             implements OfEntry {
         @Override
+        public int featureLevel() {
+            return FeatureLevel.ofGrayName(name);
+        }
+
+        @Override
         public PersistentChange applyTo(StateEditor editor) {
             GrayReleases releases = editor.state().gray().of(key);
             GrayRelease before = releases.named(name);
@@ -307,6 +312,11 @@ public sealed interface ConfigCommand extends PersistentCommand {
 
     /** Adds a gray release from a backup, without a version. */
     record RestoreGray(ConfigKey key, GrayRelease release) implements ConfigCommand {
+        @Override
+        public int featureLevel() {
+            return FeatureLevel.ofGrayName(release.name());
+        }
+
         @Override
         public PersistentChange applyTo(StateEditor editor) {
             return editor.setGray(key, editor.state().gray().of(key).with(release));

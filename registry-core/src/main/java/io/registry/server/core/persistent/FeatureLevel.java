@@ -32,6 +32,11 @@ public final class FeatureLevel {
         return Integer.parseInt(state.switches().getOrDefault(ClusterSwitches.FEATURE_LEVEL, "0"));
     }
 
+    /** A member of 2.0.0 could not stop a release with a longer name, or other letters. This goes in 2.2.0. */
+    static int ofGrayName(String name) {
+        return name.matches("[\\w.:-]{1,64}") ? BASELINE : VERSION_2_1;
+    }
+
     /** Returns the command that commits a level. */
     public static PersistentCommand commit(int level) {
         return new AdminCommand.SetSwitch(ClusterSwitches.FEATURE_LEVEL, Integer.toString(level));

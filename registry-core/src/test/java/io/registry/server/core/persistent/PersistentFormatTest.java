@@ -190,6 +190,8 @@ class PersistentFormatTest {
     @Test
     void everyCommandKeepsItsLevel() {
         assertThat(samples()).allMatch(command -> command.featureLevel() == FeatureLevel.BASELINE);
+        assertThat(new ConfigCommand.PublishGray(CONFIG, "x".repeat(65), null, null, null, CONTEXT).featureLevel())
+                .isEqualTo(15);
     }
 
     @Test
