@@ -18,6 +18,7 @@ import io.registry.server.http.Params;
 import io.registry.server.http.RejectedRequest;
 import io.registry.server.http.Response;
 import io.registry.server.http.ResultBody;
+import java.util.List;
 
 /** The call with which Nacos 3.2.2 and later start or change a gray release by label. */
 record NacosGrayPublication(ConfigCalls calls) {
@@ -50,9 +51,7 @@ record NacosGrayPublication(ConfigCalls calls) {
     private Response publish(HttpCall call) {
         ConfigKey key = call.params().get(ConfigParams.KEY);
         GrayRule rule = rule(call.params());
-        if (call.params().get(PRIORITY) != 0) {
-            refuseOverlap(call, key, rule);
-        }
+        refuseOverlap(call, key, rule);
         calls.publish(call, key, rule);
         return EntryOperations.TRUE;
     }
@@ -77,19 +76,30 @@ record NacosGrayPublication(ConfigCalls calls) {
         }
     }
 
-    /** Here the names decide which release such a client gets, so it might get another text than the caller means. */
+    /**
+     * Here the names decide which of two releases a client gets, so it might get another text than the caller means. A
+     * rule without a priority may not go before another one either, since that may have come with a priority.
+     */
     private void refuseOverlap(HttpCall call, ConfigKey key, GrayRule rule) {
         ConfigOperator configuration = calls.configuration();
         call.await(configuration.catchUp());
-        for (GrayRelease other : configuration.texts(key).gray().all()) {
-            if (other.rule().kind() == GrayRule.Kind.LABELS
-                    && other.rule().tag() == null
+        int priority = call.params().get(PRIORITY);
+        List<GrayRule> others = configuration.texts(key).gray().all().stream()
+                .map(GrayRelease::rule)
+                .toList();
+        for (GrayRule other : others) {
+            if (other.kind() == GrayRule.Kind.LABELS
+                    && other.tag() == null
                     && !other.name().equals(rule.name())
-                    && NacosLabelRule.overlap(rule, other.rule())) {
-                throw PRIORITY.refusal(
-                        call.params().get(PRIORITY),
-                        "none, since a client that also matches " + other.name()
-                                + " gets the release whose name sorts first");
+                    && NacosLabelRule.overlap(rule, other)) {
+                String reason =
+                        "a client that also matches " + other.name() + " gets the release whose name sorts first";
+                if (priority != 0) {
+                    throw PRIORITY.refusal(priority, "none, since " + reason);
+                }
+                if (rule.compareTo(other) < 0 && !others.contains(rule)) {
+                    throw NAME.refusal(rule.name(), "one that sorts later, or a PUT, since " + reason);
+                }
             }
         }
     }

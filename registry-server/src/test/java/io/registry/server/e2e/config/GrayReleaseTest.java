@@ -364,6 +364,11 @@ class GrayReleaseTest {
                         .body())
                 .contains("grayPriority", "also matches a");
         data("POST", GRAY, post + "c&grayRuleExp=zone=x");
+
+        // In Nacos, the priority of b would keep its clients from this one.
+        assertThat(send("POST", GRAY, post + "ab&grayRuleExp=env=b").expect(400).body())
+                .contains("grayName", "also matches b");
+        data("POST", GRAY, post + "a&grayRuleExp=env=a");
     }
 
     /** A gRPC client that listens to the entry, and to a fence that follows each change. */
