@@ -192,11 +192,17 @@ public record Catalog(RemoteServer server) {
             return service.ephemeral();
         }
         ServiceKey key = service.key();
-        JsonNode detail = server.find(Call.get("v2/ns/service")
-                .with("namespaceId", key.namespace())
-                .with("groupName", key.group())
-                .with("serviceName", key.name()));
-        return detail == null ? null : kind(detail);
+        try {
+            return kind(server.call(Call.get("v2/ns/service")
+                    .with("namespaceId", key.namespace())
+                    .with("groupName", key.group())
+                    .with("serviceName", key.name())));
+        } catch (RemoteException e) {
+            if (e.status() != 404) {
+                throw e;
+            }
+            return null;
+        }
     }
 
     /** Returns the instances of all clusters, with an operator's changes applied. Nacos needs a call for each cluster. */

@@ -237,7 +237,7 @@ public final class Endpoint {
             throws RemoteException {
         if (failed == null) {
             throw new RemoteException(
-                    RemoteException.NO_ANSWER, "no answer from " + String.join("; ", silent), "", inDoubt);
+                    RemoteException.NO_ANSWER, "no answer from " + String.join("; ", silent), "", inDoubt, false);
         }
         return failed;
     }

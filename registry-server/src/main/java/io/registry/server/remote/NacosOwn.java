@@ -38,7 +38,7 @@ public final class NacosOwn {
 
     private NacosOwn() {}
 
-    public static boolean isBookkeeping(String namespace) {
+    private static boolean isBookkeeping(String namespace) {
         return namespace.equals(NAMESPACE);
     }
 

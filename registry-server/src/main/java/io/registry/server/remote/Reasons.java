@@ -14,6 +14,8 @@ import tools.jackson.databind.JsonNode;
 /** Says in one line why an HTTP call failed. */
 public final class Reasons {
 
+    private static final int NOT_FOUND = 20004;
+
     private Reasons() {}
 
     /** Returns the reason in an error response, without the JSON and the codes around it; empty if it is no registry's. */
@@ -31,6 +33,15 @@ public final class Reasons {
                 .replaceFirst("^user not found! (?=This needs a login)", "")
                 .replaceAll("[\\s\\p{Cntrl}]+", " ")
                 .strip();
+    }
+
+    /** Returns whether an error response is an envelope with the code for something that does not exist. */
+    static boolean isAbsence(byte[] response) {
+        try {
+            return Json.parse(response).path("code").asInt(0) == NOT_FOUND;
+        } catch (JacksonException e) {
+            return false;
+        }
     }
 
     /** An envelope has the reason in {@code data}; a denial and an internal error have it in {@code message}. */

@@ -20,16 +20,18 @@ public final class RemoteException extends IOException {
     private final int status;
     private final String reason;
     private final boolean inDoubt;
+    private final boolean absence;
 
     RemoteException(int status, String message) {
-        this(status, message, "", false);
+        this(status, message, "", false, false);
     }
 
-    RemoteException(int status, String message, String reason, boolean inDoubt) {
+    RemoteException(int status, String message, String reason, boolean inDoubt, boolean absence) {
         super(message);
         this.status = status;
         this.reason = reason;
         this.inDoubt = inDoubt;
+        this.absence = absence;
     }
 
     public static RemoteException unusable(String message) {
@@ -49,6 +51,11 @@ public final class RemoteException extends IOException {
     /** Returns whether the call was a write that may have taken effect, or still may. */
     public boolean isInDoubt() {
         return inDoubt;
+    }
+
+    /** Returns whether the server itself said that it has no such thing, which a proxy's 404 does not. */
+    boolean isAbsence() {
+        return absence;
     }
 
     public boolean isUnanswered() {

@@ -210,12 +210,12 @@ public final class RemoteServer {
         return Objects.requireNonNull(authorized(call, true).download());
     }
 
-    /** Like {@link #call}, but returns null for status 404. */
+    /** Like {@link #call}, but returns null if the server says that it has no such thing. */
     public @Nullable JsonNode find(Call call) throws RemoteException, InterruptedException {
         try {
             return call(call);
         } catch (RemoteException e) {
-            if (e.status() != 404) {
+            if (!e.isAbsence()) {
                 throw e;
             }
             return null;
@@ -240,7 +240,8 @@ public final class RemoteServer {
         try {
             answer = endpoint.send(call, authorization, streams);
         } catch (RemoteException e) {
-            throw new RemoteException(e.status(), shown(String.valueOf(e.getMessage()), REASON_MAX), "", e.isInDoubt());
+            throw new RemoteException(
+                    e.status(), shown(String.valueOf(e.getMessage()), REASON_MAX), "", e.isInDoubt(), false);
         }
         if (answer.status() != 200) {
             throw refusal(call, answer);
@@ -279,7 +280,8 @@ public final class RemoteServer {
                 answer.address() + " refused " + call + " with status " + status + ": "
                         + (reason.isEmpty() ? "the answer is not a registry's" : reason),
                 reason,
-                status >= 500 && !call.repeatable());
+                status >= 500 && !call.repeatable(),
+                status == 404 && Reasons.isAbsence(answer.body()));
     }
 
     private String reason(int status, String given) {

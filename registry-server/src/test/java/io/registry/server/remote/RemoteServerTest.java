@@ -57,6 +57,18 @@ class RemoteServerTest {
         return server.list(CALL, row -> row.asInt(0), number -> number);
     }
 
+    /** An import would stop the copy of a gray release that it takes for absent. */
+    @Test
+    void onlyTheServersOwnAnswerMeansThatSomethingIsAbsent() throws Exception {
+        stub.createContext("/call", exchange -> send(exchange, 404, "{\"code\":20004,\"data\":\"no such release\"}"));
+        stub.createContext("/proxy", exchange -> send(exchange, 404, "<html>Not Found</html>"));
+        stub.createContext("/older", exchange -> send(exchange, 404, "{\"status\":404,\"error\":\"Not Found\"}"));
+
+        assertThat(server.find(CALL)).isNull();
+        assertThatThrownBy(() -> server.find(Call.get("proxy"))).hasMessageContaining("status 404");
+        assertThatThrownBy(() -> server.find(Call.get("older"))).hasMessageContaining("status 404");
+    }
+
     @Test
     void aRedirectIsNotFollowed() {
         stub.createContext("/call", exchange -> {

@@ -89,7 +89,8 @@ final class Releases {
                 pass.leave(
                         each.item(),
                         "a client that also matches " + hidden.get()
-                                + " gets that release at the source, but would get this one at the target; Nacos orders them by priority, and this server by kind and name");
+                                + " gets that release at the source, but would get this one at the target; Nacos orders them by priority, and this server by kind and name"
+                                + (each.present() == null ? "" : "; its earlier copy is still in force there"));
             } else {
                 pass.attempt(each.item(), () -> settle(pass, each, from, to));
             }

@@ -95,7 +95,7 @@ record Report(@Nullable Pass copying, Pass comparison, Options options, boolean 
         } else if (withNacos) {
             left.add(
                     options.imports()
-                            ? "gray releases other than betas that Nacos's history does not name"
+                            ? "gray releases without a base text, and any but betas that Nacos's history does not name"
                             : "gray releases that only Nacos has");
         }
         left.add(
