@@ -159,9 +159,7 @@ final class ConfigCases {
         String byLabel = KEY + "&grayName=few&grayVersion=1.1.0&content=tried&grayRuleExp=env=a";
         cases.of("POST", "/v3/admin/cs/config/gray")
                 .on("absent", t -> published(t).write(byLabel).adds(GRAY, TRIED, "\"labels\":\"env=a\""))
-                .on(
-                        "with alternatives",
-                        t -> t.write(byLabel + "||zone=b").isDeclined(GRAY));
+                .on("with alternatives", t -> t.write(byLabel + "||zone=b").isDeclined(GRAY));
         cases.of("DELETE", "/v3/admin/cs/config/gray")
                 .on("started", t -> inBeta(t).write(beta).removes(GRAY, TRIED))
                 .on("absent", t -> published(t).write(beta).isDeclined(ENTRY));
