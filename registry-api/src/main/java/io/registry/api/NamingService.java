@@ -8,6 +8,7 @@ import io.registry.api.model.ServiceInfo;
 import io.registry.api.model.ServiceKey;
 import io.registry.api.model.ServicePage;
 import io.registry.api.select.InstanceSelector;
+import io.registry.api.select.Outliers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -255,7 +256,21 @@ public interface NamingService extends AutoCloseable {
     }
 
     /**
-     * Returns a usable instance, chosen at random in proportion to the weights.
+     * Returns the outliers of a service, to which the application reports how its calls went. Does not block. The
+     * default implementation ignores all calls.
+     */
+    default Outliers outliers(String serviceName, String groupName) {
+        return Outliers.none();
+    }
+
+    /** Returns the outliers of a service of the default group. */
+    default Outliers outliers(String serviceName) {
+        return outliers(serviceName, ServiceKey.DEFAULT_GROUP);
+    }
+
+    /**
+     * Returns a usable instance, chosen at random in proportion to the weights. It avoids the service's {@linkplain
+     * #outliers(String, String) outliers}.
      *
      * @param subscribe as in {@link #getAllInstances(String, String, List, boolean)}
      * @throws io.registry.api.error.RegistryException with {@code INSTANCE_NOT_FOUND} if there is none

@@ -23,6 +23,7 @@ import io.registry.client.http.HttpCaller;
 import io.registry.client.listen.ChangeNotifier;
 import io.registry.client.listen.FuzzyWatches;
 import io.registry.client.listen.ListenerThreads;
+import io.registry.client.outlier.AvoidedProviders;
 import io.registry.client.proxy.NamingClientProxy;
 import io.registry.client.proxy.NamingClientProxyDelegate;
 import io.registry.client.proxy.NamingGrpcClientProxy;
@@ -88,6 +89,7 @@ final class ClientCore {
     private final ClientOptions options;
     private final ServerList servers;
     private final ServiceCache cache;
+    private final AvoidedProviders avoided;
     private final StreamViews streamViews = new StreamViews();
     private final DiskCache disk;
     private final Failover failover;
@@ -114,6 +116,7 @@ final class ClientCore {
         this.startup = new Startup(loop);
         this.options = options;
         this.servers = new ServerList(options.servers(), loop.random());
+        this.avoided = new AvoidedProviders(loop::nowNanos, loop::random);
         this.cache = new ServiceCache(options.namespace(), options.pushEmptyProtection(), this::changed);
         Path directory = options.cacheDirectory().resolve(options.namespace());
         this.disk = new DiskCache(runtime, directory, options.endpoint(), options.servers());
@@ -209,6 +212,10 @@ final class ClientCore {
 
     Outage outage() {
         return outage;
+    }
+
+    AvoidedProviders avoided() {
+        return avoided;
     }
 
     ServiceCache cache() {

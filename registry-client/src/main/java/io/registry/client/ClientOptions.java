@@ -37,6 +37,7 @@ record ClientOptions(
         int singleServerAttempts,
         boolean loadCacheAtStart,
         boolean pushEmptyProtection,
+        boolean avoidOutliers,
         Path cacheDirectory,
         String appName,
         String clientIp,

@@ -45,6 +45,7 @@ public final class ClientProperties {
             new Property(List.of("namingLoadCacheAtStart"), (client, entry) -> client.loadCacheAtStart(entry.bool())),
             new Property(
                     List.of("namingPushEmptyProtection"), (client, entry) -> client.pushEmptyProtection(entry.bool())),
+            new Property(List.of("registry.avoid-outliers"), (client, entry) -> client.avoidOutliers(entry.bool())),
             new Property(
                     List.of("namingRequestDomainRetryCount", "namingRequestDomainMaxRetryCount"),
                     (client, entry) -> client.singleServerAttempts(entry.integer())),

@@ -14,6 +14,8 @@ import io.registry.api.model.ServiceInfo;
 import io.registry.api.model.ServiceKey;
 import io.registry.api.model.ServicePage;
 import io.registry.api.select.InstanceSelector;
+import io.registry.api.select.Outliers;
+import io.registry.api.select.WeightedChoice;
 import io.registry.client.cache.Selected;
 import io.registry.client.cache.ServiceView;
 import io.registry.client.redo.Failures;
@@ -23,6 +25,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -178,13 +181,27 @@ final class DefaultNamingService implements NamingService {
     }
 
     private Instance choose(ServiceKey service, List<String> clusters, Selected selected) {
-        Instance chosen = selected.choice().choose(core.loop().random());
-        if (chosen == null) {
+        WeightedChoice choice = selected.choice();
+        if (choice.size() == 0) {
             throw new RegistryException(
                     ErrorCode.INSTANCE_NOT_FOUND,
                     "no healthy instance of " + service.groupedName() + " in " + clusters);
         }
-        return chosen;
+        if (!core.avoided().any()) {
+            return draw(choice);
+        }
+        return selected.outliers(() -> core.avoided().of(service))
+                .choose(selected.healthy(), () -> draw(choice), Instance::address, Instance::weight);
+    }
+
+    private Instance draw(WeightedChoice choice) {
+        return Objects.requireNonNull(choice.choose(core.loop().random()));
+    }
+
+    @Override
+    public Outliers outliers(String serviceName, String groupName) {
+        ServiceKey service = service(serviceName, groupName);
+        return options.avoidOutliers() ? core.avoided().of(service) : Outliers.none();
     }
 
     private Selected selected(ServiceKey service, List<String> clusters, boolean subscribe) {

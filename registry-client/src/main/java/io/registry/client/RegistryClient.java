@@ -40,6 +40,7 @@ public final class RegistryClient {
     private int singleServerAttempts = 3;
     private boolean loadCacheAtStart;
     private boolean pushEmptyProtection;
+    private boolean avoidOutliers = true;
     private Path cacheDirectory = Path.of(System.getProperty("user.home", "."), "registry", "naming");
     private String appName = "unknown";
     private String clientIp = "";
@@ -152,6 +153,12 @@ public final class RegistryClient {
         return this;
     }
 
+    /** Sets whether to avoid {@linkplain io.registry.api.select.Outliers outliers}; true by default. */
+    public RegistryClient avoidOutliers(boolean value) {
+        avoidOutliers = value;
+        return this;
+    }
+
     /** Sets the cache directory; {@code registry/naming} in the user's home by default. */
     public RegistryClient cacheDirectory(Path value) {
         cacheDirectory = value;
@@ -255,6 +262,7 @@ public final class RegistryClient {
                 singleServerAttempts,
                 loadCacheAtStart,
                 pushEmptyProtection,
+                avoidOutliers,
                 cacheDirectory,
                 appName,
                 clientIp.isEmpty() ? LocalAddress.find() : clientIp,

@@ -3,6 +3,7 @@ package io.registry.example;
 import io.registry.api.NamingService;
 import io.registry.api.error.RegistryException;
 import io.registry.api.model.Instance;
+import io.registry.api.select.Outliers;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -86,15 +87,32 @@ final class CallByNameConsumer implements Callable<Integer> {
             // Served from the client's cache, which the server keeps current. No request is sent.
             Instance chosen = naming.selectOneHealthyInstance(service);
             target = chosen.address();
-            HttpResponse<String> answer = http.send(
-                    HttpRequest.newBuilder(URI.create("http://" + target + "/"))
-                            .timeout(ANSWER_MAX)
-                            .build(),
-                    HttpResponse.BodyHandlers.ofString());
-            answers.merge(answer.body().replace("hello from ", ""), 1, Integer::sum);
+            String answer = get(target, naming.outliers(service));
+            answers.merge(answer.replace("hello from ", ""), 1, Integer::sum);
         } catch (IOException | RegistryException e) {
             failed++;
             System.out.println("  FAILED to call " + target + ": " + e);
+        }
+    }
+
+    /** Reports how the call ends, so that the client's next choices avoid an instance that fails or hangs. */
+    private String get(String address, Outliers outliers) throws IOException, InterruptedException {
+        try (Outliers.Call call = outliers.begin(address)) {
+            try {
+                HttpResponse<String> answer = http.send(
+                        HttpRequest.newBuilder(URI.create("http://" + address + "/"))
+                                .timeout(ANSWER_MAX)
+                                .build(),
+                        HttpResponse.BodyHandlers.ofString());
+                if (answer.statusCode() >= 500) {
+                    throw new IOException("status " + answer.statusCode());
+                }
+                call.succeeded();
+                return answer.body();
+            } catch (IOException e) {
+                call.failed(e.toString());
+                throw e;
+            }
         }
     }
 }

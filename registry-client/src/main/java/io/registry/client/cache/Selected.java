@@ -2,10 +2,12 @@ package io.registry.client.cache;
 
 import io.registry.api.model.Instance;
 import io.registry.api.select.InstanceSelector;
+import io.registry.api.select.Outliers;
 import io.registry.api.select.WeightedChoice;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +24,7 @@ public final class Selected {
     private final Map<List<String>, Selected> byClusters = new ConcurrentHashMap<>(2);
     private volatile @Nullable List<Instance> healthy;
     private volatile @Nullable WeightedChoice choice;
+    private volatile @Nullable Outliers outliers;
 
     /** The list must be unmodifiable. */
     public Selected(List<Instance> instances) {
@@ -49,6 +52,16 @@ public final class Selected {
         if (known == null) {
             known = InstanceSelector.healthy().select(instances);
             healthy = known;
+        }
+        return known;
+    }
+
+    /** Returns the outliers of the list's service. Looking them up for each choice would double its cost. */
+    public Outliers outliers(Supplier<Outliers> lookup) {
+        Outliers known = outliers;
+        if (known == null) {
+            known = lookup.get();
+            outliers = known;
         }
         return known;
     }

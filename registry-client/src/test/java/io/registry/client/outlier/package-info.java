@@ -1,0 +1,4 @@
+@NullMarked
+package io.registry.client.outlier;
+
+import org.jspecify.annotations.NullMarked;
