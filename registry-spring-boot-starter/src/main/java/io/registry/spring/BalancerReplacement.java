@@ -10,8 +10,9 @@ import org.springframework.cloud.loadbalancer.annotation.LoadBalancerClientConfi
 import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplier;
 
 /**
- * Replaces Spring Cloud's default balancer with a {@link WeightedBalancer}, in the context of one called service. It
- * leaves the context alone if the application has a balancer or a supplier of its own, or has chosen {@code weighted}.
+ * Replaces Spring Cloud's default balancer with a {@link WeightedBalancer} and its {@link CallObserver}, in the context of
+ * one called service. It leaves the context alone if the application has a balancer or a supplier of its own, or has
+ * chosen {@code weighted}.
  *
  * <p>A conditional bean could not yield reliably, since the default configurations of such a context have no order.
  */
@@ -31,6 +32,7 @@ public final class BalancerReplacement implements BeanDefinitionRegistryPostProc
                 && Stream.of(suppliers).allMatch(name -> isSprings(context, name) && !name.equals(WEIGHTED))) {
             context.removeBeanDefinition(BALANCER);
             context.registerBeanDefinition(BALANCER, new RootBeanDefinition(WeightedBalancer.class));
+            context.registerBeanDefinition("registryCallObserver", new RootBeanDefinition(CallObserver.class));
         }
     }
 

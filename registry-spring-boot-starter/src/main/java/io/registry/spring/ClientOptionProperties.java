@@ -20,6 +20,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param requestTimeout How long a request waits for its response, at least 100 ms.
  * @param redoInterval Interval between retries of registrations and subscriptions, at least 100 ms.
  * @param pushEmptyProtection Whether to keep the previous list of a service if a new one has no usable instance.
+ * @param avoidOutliers Whether to avoid instances whose calls fail, or take far longer, where those of their peers do not.
  * @param zone Zone of this application, as a consumer and as a provider. If empty, spring.cloud.loadbalancer.zone.
  * @param labels Labels by which a gray release of configuration can choose this application.
  * @param cache Disk cache.
@@ -36,6 +37,7 @@ record ClientOptionProperties(
         @DefaultValue("3s") Duration requestTimeout,
         @DefaultValue("3s") Duration redoInterval,
         @DefaultValue("false") boolean pushEmptyProtection,
+        @DefaultValue("true") boolean avoidOutliers,
         @DefaultValue("") String zone,
         @DefaultValue Map<String, String> labels,
         @DefaultValue Cache cache,

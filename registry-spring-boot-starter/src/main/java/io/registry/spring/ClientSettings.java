@@ -73,6 +73,7 @@ final class ClientSettings {
         duration("request-timeout", "registry.request-timeout", options.requestTimeout());
         duration("redo-interval", "registry.redo-interval", options.redoInterval());
         typed("push-empty-protection", "namingPushEmptyProtection", options.pushEmptyProtection());
+        typed("avoid-outliers", "registry.avoid-outliers", options.avoidOutliers());
         typed("cache.directory", "registry.cache-directory", options.cache().directory());
         typed("cache.load-at-start", LOAD_CACHE, options.cache().loadAtStart());
         if (value(LOAD_CACHE).isEmpty()) {

@@ -1,10 +1,13 @@
 package io.registry.spring;
 
 import io.registry.api.NamingService;
+import io.registry.api.error.RegistryException;
 import io.registry.api.model.Instance;
+import io.registry.api.select.Outliers;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -65,6 +68,16 @@ final class DiscoveredInstances {
                 .toCompletableFuture();
     }
 
+    Outliers outliers(String service) {
+        try {
+            // A mock in an application's test answers with null.
+            return Objects.requireNonNullElse(naming.outliers(service, group), Outliers.none());
+        } catch (RegistryException e) {
+            // No service of the registry has such a name. A lookup says so, and another discovery client may know it.
+            return Outliers.none();
+        }
+    }
+
     /** Threads that race may store an outdated conversion, which the next lookup replaces. */
     @SuppressWarnings("ReferenceEquality") // the client returns the same object until the service changes
     private List<ServiceInstance> converted(String service, List<Instance> all) {
@@ -102,9 +115,7 @@ final class DiscoveredInstances {
         return new ObservedInstance(
                 instance.id().isEmpty() ? instance.address() : instance.id(),
                 service,
-                instance.ip(),
-                instance.port(),
-                instance.weight(),
+                instance,
                 metadata,
                 () -> modified.add(service));
     }

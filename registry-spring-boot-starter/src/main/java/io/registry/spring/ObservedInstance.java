@@ -1,25 +1,26 @@
 package io.registry.spring;
 
+import io.registry.api.model.Instance;
 import java.net.URI;
 import java.util.Map;
 
 /** A discovered instance, which announces each write to itself or to its metadata before making it. */
 final class ObservedInstance extends KnownInstance {
 
+    private final String address;
     private final double weight;
     private final Runnable beforeWrite;
 
-    ObservedInstance(
-            String id,
-            String service,
-            String ip,
-            int port,
-            double weight,
-            Map<String, String> metadata,
-            Runnable beforeWrite) {
-        super(id, service, ip, port, new ObservedMetadata(metadata, beforeWrite));
-        this.weight = weight;
+    ObservedInstance(String id, String service, Instance listed, Map<String, String> metadata, Runnable beforeWrite) {
+        super(id, service, listed.ip(), listed.port(), new ObservedMetadata(metadata, beforeWrite));
+        this.address = listed.address();
+        this.weight = listed.weight();
         this.beforeWrite = beforeWrite;
+    }
+
+    /** Returns the address in the registry's list. */
+    String address() {
+        return address;
     }
 
     /** Returns the weight in the registry's list, which is above 0. */

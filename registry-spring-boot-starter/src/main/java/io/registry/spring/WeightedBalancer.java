@@ -1,14 +1,13 @@
 package io.registry.spring;
 
+import io.registry.api.select.Outliers;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.loadbalancer.Request;
-import org.springframework.cloud.client.loadbalancer.RequestData;
-import org.springframework.cloud.client.loadbalancer.RequestDataContext;
 import org.springframework.cloud.client.loadbalancer.Response;
 import org.springframework.cloud.client.loadbalancer.RetryableRequestContext;
 import org.springframework.cloud.loadbalancer.core.DelegatingServiceInstanceListSupplier;
@@ -22,8 +21,8 @@ import org.springframework.core.env.Environment;
 import reactor.core.publisher.Flux;
 
 /**
- * Spring Cloud's round robin, which draws an instance by weight if the weights differ. It draws among the instances that
- * all of Spring's filters have left.
+ * Spring Cloud's round robin, which draws an instance by weight if the weights differ or calls go wrong. It draws
+ * among the instances that all of Spring's filters have left, and avoids the outliers among them.
  *
  * <p>Spring's own {@code weighted} repeats each instance in the list. That list is built for every call and may have
  * millions of elements, a light instance gets its calls in bursts, and a retry can return to the instance that failed.
@@ -32,10 +31,11 @@ import reactor.core.publisher.Flux;
  */
 final class WeightedBalancer extends RoundRobinLoadBalancer {
 
-    WeightedBalancer(ObjectProvider<ServiceInstanceListSupplier> instances, Environment environment) {
+    WeightedBalancer(
+            ObjectProvider<ServiceInstanceListSupplier> instances, CallObserver calls, Environment environment) {
         super(
-                new SimpleObjectProvider<>(
-                        new Draw(instances.getIfAvailable(NoopServiceInstanceListSupplier::new), environment)),
+                new SimpleObjectProvider<>(new Draw(
+                        instances.getIfAvailable(NoopServiceInstanceListSupplier::new), calls.outliers(), environment)),
                 environment.getRequiredProperty(LoadBalancerClientFactory.PROPERTY_NAME));
     }
 
@@ -45,35 +45,41 @@ final class WeightedBalancer extends RoundRobinLoadBalancer {
         private static final String GATEWAY_CHOICE =
                 "org.springframework.cloud.gateway.support.ServerWebExchangeUtils.gatewayLoadBalancerResponse";
 
+        private final Outliers outliers;
         private final boolean avoidPrevious;
 
-        Draw(ServiceInstanceListSupplier instances, Environment environment) {
+        Draw(ServiceInstanceListSupplier instances, Outliers outliers, Environment environment) {
             super(instances);
+            this.outliers = outliers;
             avoidPrevious = LoadBalancerEnvironmentPropertyUtils.trueOrMissingForClientOrDefault(
                     environment, "retry.avoid-previous-instance");
         }
 
         @Override
         public Flux<List<ServiceInstance>> get() {
-            return getDelegate().get().map(Draw::among);
+            return getDelegate().get().map(this::among);
         }
 
         @Override
         @SuppressWarnings("rawtypes") // Spring Cloud's signature
         public Flux<List<ServiceInstance>> get(Request request) {
-            ServiceInstance failed = avoidPrevious && request != null ? previous(request.getContext()) : null;
-            return getDelegate().get(request).map(all -> among(failed == null ? all : without(failed, all)));
+            Attempts attempts = Attempts.of(request);
+            ServiceInstance unreached = attempts == null ? null : attempts.unreached();
+            ServiceInstance failed = unreached == null && avoidPrevious ? previous(request) : unreached;
+            return getDelegate().get(request).map(all -> {
+                if (attempts != null) {
+                    attempts.chooseAmong(all.size());
+                }
+                return among(failed == null ? all : without(failed, all));
+            });
         }
 
         /** Returns the instance of the last attempt if this is a retry, else null. */
-        private static @Nullable ServiceInstance previous(@Nullable Object context) {
-            if (context instanceof RetryableRequestContext retry) {
+        private static @Nullable ServiceInstance previous(@Nullable Request<?> request) {
+            if (request != null && request.getContext() instanceof RetryableRequestContext retry) {
                 return retry.getPreviousServiceInstance();
             }
-            RequestData call = context instanceof RequestDataContext data ? data.getClientRequest() : null;
-            Map<String, Object> attributes = call == null ? null : call.getAttributes();
-            return attributes != null
-                            && attributes.get(GATEWAY_CHOICE) instanceof Response<?> choice
+            return Attempts.attribute(request, GATEWAY_CHOICE) instanceof Response<?> choice
                             && choice.getServer() instanceof ServiceInstance instance
                     ? instance
                     : null;
@@ -88,23 +94,31 @@ final class WeightedBalancer extends RoundRobinLoadBalancer {
             return others.isEmpty() ? all : others;
         }
 
-        /** Returns all instances if their weights are equal, and else one. */
-        private static List<ServiceInstance> among(List<ServiceInstance> instances) {
+        /** Returns all instances if they may take turns, and else one. */
+        private List<ServiceInstance> among(List<ServiceInstance> instances) {
             double sum = 0;
             boolean equal = true;
             for (ServiceInstance instance : instances) {
                 sum += weight(instance);
                 equal &= weight(instance) == weight(instances.get(0));
             }
-            if (equal) {
+            if (instances.isEmpty() || (equal && outliers.allWell())) {
                 return instances;
             }
+            double total = sum;
+            Supplier<ServiceInstance> draw = equal
+                    ? () -> instances.get(ThreadLocalRandom.current().nextInt(instances.size()))
+                    : () -> byWeight(instances, total);
+            return List.of(outliers.choose(instances, draw, CallObserver::address, Draw::weight));
+        }
+
+        private static ServiceInstance byWeight(List<ServiceInstance> instances, double sum) {
             double rest = ThreadLocalRandom.current().nextDouble() * sum;
             int drawn = instances.size() - 1;
             while (drawn > 0 && rest >= weight(instances.get(drawn))) {
                 rest -= weight(instances.get(drawn--));
             }
-            return List.of(instances.get(drawn));
+            return instances.get(drawn);
         }
 
         /** Instances of other discovery clients are all alike. */

@@ -64,6 +64,7 @@ class AheadOfTimeIT {
                     assertThat(output()).contains("AOT-processed");
                     assertThat(Applications.get(port, "/word")).isEqualTo("200 hello");
                     WeighedService.Check.assertOnlyTheHeavyInstanceIsChosen(naming, port);
+                    WeighedService.Check.assertADeadInstanceFailsNoCallAndIsAvoided(naming, port);
 
                     editor.publishConfig("built.yaml", "", "greeting.word: welcome", "yaml");
                     await("refreshed", () -> Applications.get(port, "/word").equals("200 welcome"));

@@ -70,7 +70,7 @@ class ClientSettingsTest {
     void everyTypedSettingArrives() {
         assertThat(properties("endpoint=list:81 endpoint-context-path=e endpoint-cluster-name=c context-path=/"
                         + " transport=HTTP grpc-port-offset=7 request-timeout=2s redo-interval=150"
-                        + " push-empty-protection=true cache.directory=d cache.load-at-start=false"
+                        + " push-empty-protection=true avoid-outliers=false cache.directory=d cache.load-at-start=false"
                         + " tls.enabled=true tls.trust=t tls.certificate=c tls.key=k"))
                 .doesNotContainKey("serverAddr")
                 .containsEntry("endpoint", "list")
@@ -83,6 +83,7 @@ class ClientSettingsTest {
                 .containsEntry("registry.request-timeout", "2000")
                 .containsEntry("registry.redo-interval", "150")
                 .containsEntry("namingPushEmptyProtection", "true")
+                .containsEntry("registry.avoid-outliers", "false")
                 .containsEntry("registry.cache-directory", "d")
                 .containsEntry("namingLoadCacheAtStart", "false")
                 .containsEntry("registry.tls", "true")

@@ -13,8 +13,16 @@ import org.slf4j.LoggerFactory;
 /** Records what the starter logs during a test. */
 final class Logs extends AppenderBase<ILoggingEvent> implements BeforeEachCallback, AfterEachCallback {
 
-    private final Logger logger = (Logger) LoggerFactory.getLogger("io.registry.spring");
+    private final Logger logger;
     private final List<String> lines = new CopyOnWriteArrayList<>();
+
+    Logs() {
+        this("io.registry.spring");
+    }
+
+    Logs(String name) {
+        logger = (Logger) LoggerFactory.getLogger(name);
+    }
 
     /** Returns the lines that contain a text. Each begins with its level. */
     List<String> with(String text) {

@@ -144,6 +144,7 @@ class SpringVersionsIT {
             String port = Integer.toString(found.port());
             assertThat(Applications.get(port, "/words")).isEqualTo("200 old none");
             WeighedService.Check.assertOnlyTheHeavyInstanceIsChosen(naming, port);
+            WeighedService.Check.assertADeadInstanceFailsNoCallAndIsAvoided(naming, port);
             String secret = new EncryptorFactory().create("key").encrypt("new");
             editor.publishConfig("nested.properties", "", "scoped.text={cipher}" + secret, "properties");
             editor.publishConfig(

@@ -1,0 +1,67 @@
+package io.registry.spring;
+
+import java.util.List;
+import java.util.function.Function;
+import org.springframework.cloud.client.loadbalancer.reactive.LoadBalancerClientRequestTransformer;
+import org.springframework.cloud.client.loadbalancer.reactive.LoadBalancerRetryPolicy;
+import org.springframework.cloud.client.loadbalancer.reactive.ReactorLoadBalancerExchangeFilterFunction;
+import org.springframework.cloud.client.loadbalancer.reactive.RetryableLoadBalancerExchangeFilterFunction;
+import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
+import org.springframework.web.reactive.function.client.ClientRequest;
+import org.springframework.web.reactive.function.client.ClientResponse;
+import org.springframework.web.reactive.function.client.ExchangeFunction;
+import reactor.core.publisher.Mono;
+
+/** Spring Cloud's two filters for WebClient, with {@link Attempts}. Applications inject them by their classes. */
+final class RepeatingExchanges {
+
+    static final class Plain extends ReactorLoadBalancerExchangeFilterFunction {
+
+        private final BalancerProperties settings;
+
+        Plain(
+                LoadBalancerClientFactory balancers,
+                List<LoadBalancerClientRequestTransformer> transformers,
+                BalancerProperties settings) {
+            super(balancers, transformers);
+            this.settings = settings;
+        }
+
+        @Override
+        public Mono<ClientResponse> filter(ClientRequest request, ExchangeFunction next) {
+            return exchange(settings, request, marked -> super.filter(marked, next));
+        }
+    }
+
+    static final class Retryable extends RetryableLoadBalancerExchangeFilterFunction {
+
+        private final BalancerProperties settings;
+
+        Retryable(
+                LoadBalancerRetryPolicy.Factory policies,
+                LoadBalancerClientFactory balancers,
+                List<LoadBalancerClientRequestTransformer> transformers,
+                BalancerProperties settings) {
+            super(policies, balancers, transformers);
+            this.settings = settings;
+        }
+
+        @Override
+        public Mono<ClientResponse> filter(ClientRequest request, ExchangeFunction next) {
+            return exchange(settings, request, marked -> super.filter(marked, next));
+        }
+    }
+
+    private RepeatingExchanges() {}
+
+    private static Mono<ClientResponse> exchange(
+            BalancerProperties settings, ClientRequest request, Function<ClientRequest, Mono<ClientResponse>> attempt) {
+        return Mono.defer(() -> {
+            Attempts attempts = new Attempts(settings);
+            ClientRequest marked = ClientRequest.from(request)
+                    .attribute(Attempts.ATTRIBUTE, attempts)
+                    .build();
+            return attempts.run(attempt.apply(marked), () -> attempt.apply(marked));
+        });
+    }
+}
