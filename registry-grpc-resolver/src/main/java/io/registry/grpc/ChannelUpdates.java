@@ -6,6 +6,7 @@ import io.grpc.NameResolver;
 import io.grpc.NameResolver.ResolutionResult;
 import io.grpc.Status;
 import io.registry.api.error.RegistryException;
+import io.registry.api.select.Outliers;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -39,7 +40,7 @@ final class ChannelUpdates {
         return last == null ? Addresses.NONE : last;
     }
 
-    void publish(Addresses addresses) {
+    void publish(Addresses addresses, Outliers outliers) {
         if (addresses.equals(last)) {
             return;
         }
@@ -51,7 +52,11 @@ final class ChannelUpdates {
             log.warn("skipping unusable instances: service={} instances={}", target.describe(), unusable);
         }
         if (!addresses.groups().isEmpty()) {
-            channel.onResult(result(addresses.groups()).build());
+            channel.onResult(result(addresses.groups())
+                    .setAttributes(Attributes.newBuilder()
+                            .set(WeightedBalancer.OUTLIERS, outliers)
+                            .build())
+                    .build());
             return;
         }
         String reason =

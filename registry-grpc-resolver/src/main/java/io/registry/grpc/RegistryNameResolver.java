@@ -8,6 +8,7 @@ import io.registry.api.error.RegistryException;
 import io.registry.api.listen.ServiceListener;
 import io.registry.api.model.Instance;
 import io.registry.api.select.InstanceSelector;
+import io.registry.api.select.Outliers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -44,6 +45,7 @@ final class RegistryNameResolver extends NameResolver {
     private final SynchronizationContext context;
     private final Executor offload;
     private volatile boolean over;
+    private volatile Outliers outliers = Outliers.none();
 
     /** Completes when no call of {@code subscribeAsync} is pending. In ordered tasks only. */
     private CompletableFuture<Void> subscribing = CompletableFuture.allOf();
@@ -146,6 +148,7 @@ final class RegistryNameResolver extends NameResolver {
             return;
         }
         NamingService naming = source.open();
+        outliers = Objects.requireNonNullElse(naming.outliers(target.service(), target.group()), outliers);
         // A listener receives no event for an initially empty service.
         naming.getAllInstancesAsync(target.service(), target.group())
                 .thenAccept(all -> inContext(() -> {
@@ -178,7 +181,7 @@ final class RegistryNameResolver extends NameResolver {
                 .thenAccept(addresses -> inContext(() -> {
                     if (number > published) {
                         published = number;
-                        channel.publish(addresses);
+                        channel.publish(addresses, outliers);
                     }
                     if (channel.current().hasUnknownHost()) {
                         refreshLater();

@@ -6,6 +6,7 @@ import io.registry.api.listen.ServiceChange;
 import io.registry.api.listen.ServiceListener;
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
+import io.registry.api.select.Outliers;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -25,8 +26,17 @@ final class FakeNaming {
             Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {NamingService.class}, this::invoke);
     private final Map<String, Throwable> failures = new HashMap<>();
     private final Set<ServiceListener> listeners = new HashSet<>();
+    private final Outliers outliers;
     private List<Instance> instances = List.of();
     private boolean failed;
+
+    FakeNaming() {
+        this(Outliers.none());
+    }
+
+    FakeNaming(Outliers outliers) {
+        this.outliers = outliers;
+    }
 
     NamingService client() {
         return client;
@@ -58,6 +68,9 @@ final class FakeNaming {
     }
 
     private synchronized @Nullable Object invoke(Object self, Method method, Object[] arguments) throws Throwable {
+        if (method.getName().equals("outliers")) {
+            return outliers;
+        }
         if (method.isDefault()) {
             return InvocationHandler.invokeDefault(self, method, arguments);
         }

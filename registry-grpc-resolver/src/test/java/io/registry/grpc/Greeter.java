@@ -24,6 +24,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** A server of gRPC that answers every call with its name. */
 final class Greeter implements AutoCloseable {
@@ -37,8 +40,11 @@ final class Greeter implements AutoCloseable {
 
     private final Server server;
     private final AtomicInteger connections;
+    private final AtomicReference<@Nullable Consumer<ServerCall<?, ?>>> answer;
 
-    private Greeter(Server server, AtomicInteger connections) {
+    private Greeter(
+            Server server, AtomicInteger connections, AtomicReference<@Nullable Consumer<ServerCall<?, ?>>> answer) {
+        this.answer = answer;
         this.server = server;
         this.connections = connections;
     }
@@ -48,11 +54,17 @@ final class Greeter implements AutoCloseable {
     }
 
     static Greeter start(String name, String ip, int port) {
+        AtomicReference<@Nullable Consumer<ServerCall<?, ?>>> answer = new AtomicReference<>();
         ServerCallHandler<String, String> handler = (call, headers) -> {
             call.request(2);
             return new ServerCall.Listener<>() {
                 @Override
                 public void onHalfClose() {
+                    Consumer<ServerCall<?, ?>> other = answer.get();
+                    if (other != null) {
+                        other.accept(call);
+                        return;
+                    }
                     call.sendHeaders(new Metadata());
                     call.sendMessage(name);
                     call.close(Status.OK, new Metadata());
@@ -75,7 +87,8 @@ final class Greeter implements AutoCloseable {
                                     .build())
                             .build()
                             .start(),
-                    connections);
+                    connections,
+                    answer);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -114,6 +127,11 @@ final class Greeter implements AutoCloseable {
             Thread.currentThread().interrupt();
             throw new IllegalStateException(e);
         }
+    }
+
+    /** Sets what it does with a call instead of answering with its name; null ends that. */
+    void answerWith(@Nullable Consumer<ServerCall<?, ?>> other) {
+        answer.set(other);
     }
 
     /** Returns how many connections it has ever accepted. */
