@@ -30,6 +30,9 @@ import javax.tools.ToolProvider;
 record JavaBlock(String page, long line, String code) {
 
     private static final List<String> IMPORTS = List.of(
+            "java.io",
+            "java.net",
+            "java.net.http",
             "java.nio.file",
             "java.time",
             "java.util",
@@ -51,6 +54,7 @@ record JavaBlock(String page, long line, String code) {
     private static final String VARIABLES = "io.registry.api.NamingService naming;"
             + " io.registry.api.model.Instance instance;"
             + " io.micrometer.core.instrument.MeterRegistry meterRegistry;"
+            + " java.net.http.HttpClient http;"
             + " io.grpc.ChannelCredentials credentials;";
 
     private static final Pattern LEADING_IMPORTS = Pattern.compile("(\\s*import [^;]+;)*");
