@@ -112,13 +112,19 @@ public final class OutlierDetector implements Outliers {
         return drawn;
     }
 
-    /** The limit of one half applies here, because lists shrink, and a zone or a cluster leaves only a part of them. */
+    /**
+     * The limit of one half applies here, because lists shrink, and a zone or a cluster leaves only a part of them. If
+     * all of that part are set aside, as are instances that a hint keeps for slow calls, none is better than another.
+     */
     private <T> Set<String> avoided(List<T> candidates, Function<T, String> address) {
         int half = candidates.size() / 2;
         if (aside.size() <= half) {
             return aside.keySet();
         }
         Map<String, Long> since = Map.copyOf(aside);
+        if (candidates.stream().map(address).allMatch(since::containsKey)) {
+            return Set.of();
+        }
         return candidates.stream()
                 .map(address)
                 .filter(since::containsKey)

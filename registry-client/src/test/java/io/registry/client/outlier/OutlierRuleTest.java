@@ -7,6 +7,7 @@ import io.registry.api.select.Outliers;
 import io.registry.client.outlier.Traffic.Answer;
 import io.registry.client.outlier.Traffic.Calls;
 import io.registry.client.outlier.Traffic.End;
+import io.registry.client.outlier.Traffic.Made;
 import io.registry.client.outlier.Traffic.Server;
 import io.registry.client.stub.Await;
 import java.lang.ref.WeakReference;
@@ -226,6 +227,27 @@ class OutlierRuleTest {
             traffic.run(86_400, 1 / 60.0);
 
             assertThat(traffic.setAside).isEmpty();
+        });
+    }
+
+    /** A hint or a cluster sends the slow calls to two instances, which then look slow beside the others. */
+    @ParameterizedTest
+    @ValueSource(ints = {2, 4, 10})
+    void instancesThatAreKeptForSlowCallsShareThem(int every) {
+        forSeeds(equal(4), traffic -> {
+            List<Server> all = List.copyOf(traffic.servers);
+            List<Server> forReports = all.subList(0, 2);
+            forReports.forEach(server -> server.answer = call -> traffic.after(3000));
+
+            List<Made> reports = new ArrayList<>();
+            for (int call = 0; call < 6000; call++) {
+                traffic.servers.clear();
+                traffic.servers.addAll(call % every == 0 ? forReports : all.subList(2, 4));
+                List<Made> made = traffic.run(0.05, 20).all();
+                reports.addAll(call % every == 0 ? made : List.of());
+            }
+
+            assertThat(new Calls(reports).percentTo(forReports.get(0))).isCloseTo(50, within(10.0));
         });
     }
 
