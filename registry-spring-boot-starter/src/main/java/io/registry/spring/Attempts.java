@@ -36,6 +36,7 @@ final class Attempts {
     private final AtomicInteger count = new AtomicInteger();
     private volatile boolean alternatives;
     private volatile @Nullable ServiceInstance instance;
+    private volatile String method = "";
     private volatile Runnable onCancel = () -> {};
     private volatile @Nullable ServiceInstance unreached;
 
@@ -48,19 +49,30 @@ final class Attempts {
     }
 
     static @Nullable Object attribute(@Nullable Request<?> request, String name) {
-        RequestData call = request != null && request.getContext() instanceof RequestDataContext data
-                ? data.getClientRequest()
-                : null;
+        RequestData call = data(request);
         Map<String, Object> attributes = call == null ? null : call.getAttributes();
         return attributes == null ? null : attributes.get(name);
+    }
+
+    /** Returns the HTTP method, or an empty string if the request is of another kind. */
+    static String method(Request<?> request) {
+        RequestData call = data(request);
+        return call == null ? "" : String.valueOf(call.getHttpMethod());
+    }
+
+    private static @Nullable RequestData data(@Nullable Request<?> request) {
+        return request != null && request.getContext() instanceof RequestDataContext data
+                ? data.getClientRequest()
+                : null;
     }
 
     void chooseAmong(int instances) {
         alternatives = instances > 1;
     }
 
-    void begin(ServiceInstance chosen, Runnable cancel) {
+    void begin(Request<?> request, ServiceInstance chosen, Runnable cancel) {
         count.incrementAndGet();
+        method = method(request);
         instance = chosen;
         onCancel = cancel;
     }
@@ -106,6 +118,6 @@ final class Attempts {
     private boolean neverArrived(Throwable failure) {
         ServiceInstance tried = instance;
         unreached = tried;
-        return tried != null && FailedConnects.neverReached(tried, failure);
+        return tried != null && FailedConnects.neverReached(tried, method, failure);
     }
 }

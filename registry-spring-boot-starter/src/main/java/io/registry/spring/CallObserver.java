@@ -72,7 +72,7 @@ final class CallObserver implements LoadBalancerLifecycle<Object, Object, Servic
         open.put(key, call);
         Attempts attempts = Attempts.of(request);
         if (attempts != null) {
-            attempts.begin(instance, () -> {
+            attempts.begin(request, instance, () -> {
                 open.remove(key, call);
                 call.close();
             });

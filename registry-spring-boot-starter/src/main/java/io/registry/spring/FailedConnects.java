@@ -35,8 +35,10 @@ final class FailedConnects {
      * <p>A client that follows a redirect connects again after the call has arrived, and the JDK's exception does not
      * say where to. So the instance must refuse this process too.
      */
-    static boolean neverReached(ServiceInstance instance, Throwable failure) {
-        return isOne(failure) && causes(failure).noneMatch(FailedConnects::isOfResending) && !accepts(instance);
+    static boolean neverReached(ServiceInstance instance, String method, Throwable failure) {
+        return isOne(failure)
+                && causes(failure).noneMatch(cause -> mayBeOfResending(cause, method))
+                && !accepts(instance);
     }
 
     private static Stream<Throwable> causes(Throwable failure) {
@@ -54,11 +56,19 @@ final class FailedConnects {
                                 .contains("connect time"));
     }
 
-    /** HttpURLConnection, OpenFeign's default, connects again when a provider dies over a request, even over a POST. */
-    private static boolean isOfResending(Throwable cause) {
-        return Stream.of(cause.getStackTrace())
-                .anyMatch(frame -> frame.getClassName().equals("sun.net.www.http.HttpClient")
-                        && frame.getMethodName().startsWith("parseHTTP"));
+    /**
+     * Some libraries connect again when a provider dies over a request, and report only that this has failed. The stack
+     * of HttpURLConnection shows when it does. That of Apache's client and of OkHttp does not, so a call that changes
+     * something is never repeated if they might have sent it twice.
+     */
+    private static boolean mayBeOfResending(Throwable cause, String method) {
+        return Stream.of(cause.getStackTrace()).anyMatch(frame -> {
+            String type = frame.getClassName();
+            return (type.equals("sun.net.www.http.HttpClient")
+                            && frame.getMethodName().startsWith("parseHTTP"))
+                    || (type.startsWith("org.apache.hc.") && (method.equals("PUT") || method.equals("DELETE")))
+                    || (type.startsWith("okhttp3.") && !method.equals("GET"));
+        });
     }
 
     private static boolean accepts(ServiceInstance instance) {

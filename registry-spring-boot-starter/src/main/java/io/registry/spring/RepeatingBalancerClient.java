@@ -45,7 +45,9 @@ final class RepeatingBalancerClient extends BlockingLoadBalancerClient {
             return super.execute(service, instance, request);
         } catch (IOException | RuntimeException e) {
             ServiceInstance other = FailedConnects.isOne(e) ? another(service, instance, http) : null;
-            if (other == null || !FailedConnects.neverReached(instance, e) || !InterceptorChains.rewind(request)) {
+            if (other == null
+                    || !FailedConnects.neverReached(instance, Attempts.method(described), e)
+                    || !InterceptorChains.rewind(request)) {
                 throw e;
             }
             restoreHeaders.run();

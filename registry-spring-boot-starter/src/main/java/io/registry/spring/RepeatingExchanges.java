@@ -35,6 +35,8 @@ final class RepeatingExchanges {
 
     static final class Retryable extends RetryableLoadBalancerExchangeFilterFunction {
 
+        private final LoadBalancerRetryPolicy.Factory policies;
+        private final Plain withoutRetries;
         private final BalancerProperties settings;
 
         Retryable(
@@ -43,12 +45,18 @@ final class RepeatingExchanges {
                 List<LoadBalancerClientRequestTransformer> transformers,
                 BalancerProperties settings) {
             super(policies, balancers, transformers);
+            this.policies = policies;
+            this.withoutRetries = new Plain(balancers, transformers, settings);
             this.settings = settings;
         }
 
         @Override
         public Mono<ClientResponse> filter(ClientRequest request, ExchangeFunction next) {
-            return exchange(settings, request, marked -> super.filter(marked, next));
+            // Spring's filter asks the policy about the method only for a status, and repeats any call after an error.
+            String service = request.url().getHost();
+            return service != null && policies.apply(service).canRetryOnMethod(request.method())
+                    ? exchange(settings, request, marked -> super.filter(marked, next))
+                    : withoutRetries.filter(request, next);
         }
     }
 

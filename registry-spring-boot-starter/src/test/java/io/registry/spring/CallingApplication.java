@@ -139,6 +139,11 @@ final class CallingApplication implements AutoCloseable {
         return context.getBean(NamingService.class);
     }
 
+    /** Returns a builder of the test's own, which has the balancer's interceptor. */
+    RestClient.Builder restClient() {
+        return restClient.mutate();
+    }
+
     /** Makes a POST, or a GET if there is no body, and returns whether it has succeeded. */
     boolean call(Client client, String service, @Nullable String body) {
         URI uri = URI.create("http://" + service);

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -20,6 +20,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.springframework.http.client.HttpComponentsClientHttpRequestFactory;
+import org.springframework.web.client.ResourceAccessException;
+import org.springframework.web.client.RestClient;
 
 /** What each of Spring's clients makes of a sick provider. {@code OutlierRuleTest} has the rule and its figures. */
 @Tag("spring")
@@ -172,20 +175,49 @@ class SickProviderIT {
     @ParameterizedTest
     @EnumSource
     void aPostOverWhichItsProviderDiesIsNotRepeated(Client client) throws Exception {
-        assertNotRepeatedAfterDeath(client, "order");
+        assertNotRepeatedAfterDeath(CONSUMER, () -> post(client));
+    }
+
+    /** Spring's filter for WebClient looks at the method only before it repeats a status. */
+    @Test
+    void norWithTheRetriesThatTheGuideRecommends() throws Exception {
+        try (CallingApplication retrying = new CallingApplication("--spring.cloud.loadbalancer.retry.enabled=true")) {
+            assertNotRepeatedAfterDeath(retrying, () -> retrying.call(Client.WEB_CLIENT, providers.service, "order"));
+        }
     }
 
     /** Without a body, HttpURLConnection itself connects again, and reports only that this was refused. */
     @Test
     void norIsACallThatFeignHasTriedToSendAgain() throws Exception {
-        assertNotRepeatedAfterDeath(Client.FEIGN, null);
+        assertNotRepeatedAfterDeath(CONSUMER, () -> CONSUMER.call(Client.FEIGN, providers.service, null));
     }
 
-    private void assertNotRepeatedAfterDeath(Client client, @Nullable String body) throws Exception {
-        providers.first(exchange -> {}).others(1).register(CONSUMER.naming());
+    /** Apache's client sends a PUT again when its connection breaks, and reports only that this was refused. */
+    @Test
+    void norIsAPutThatApachesClientHasTriedToSendAgain() throws Exception {
+        HttpComponentsClientHttpRequestFactory apache = new HttpComponentsClientHttpRequestFactory();
+        RestClient client = CONSUMER.restClient().requestFactory(apache).build();
+        try {
+            assertNotRepeatedAfterDeath(CONSUMER, () -> succeeds(client.put()));
+        } finally {
+            apache.destroy();
+        }
+    }
+
+    private boolean succeeds(RestClient.RequestBodyUriSpec request) {
+        try {
+            request.uri("http://" + providers.service).body("order").retrieve().toBodilessEntity();
+            return true;
+        } catch (ResourceAccessException e) {
+            return false;
+        }
+    }
+
+    private void assertNotRepeatedAfterDeath(CallingApplication consumer, BooleanSupplier call) throws Exception {
+        providers.first(exchange -> {}).others(1).register(consumer.naming());
         Future<Integer> successes = callers.submit(() -> {
             int count = 0;
-            while (CONSUMER.call(client, providers.service, body) && providers.atFirst.isEmpty()) {
+            while (call.getAsBoolean() && providers.atFirst.isEmpty()) {
                 count++;
             }
             return count;
