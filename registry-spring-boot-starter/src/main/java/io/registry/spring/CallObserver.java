@@ -86,20 +86,22 @@ final class CallObserver implements LoadBalancerLifecycle<Object, Object, Servic
             return;
         }
         Throwable failure = completion.getThrowable();
-        HttpStatusCode status = status(completion.getClientResponse());
+        int status = status(completion.getClientResponse());
         if (failure != null && isInterruption(failure)) {
             call.close();
         } else if (failure != null) {
             call.failed(describe(failure));
-        } else if (status != null && status.is5xxServerError()) {
-            call.failed("status " + status.value());
+        } else if (status / 100 == 5) {
+            call.failed("status " + status);
         } else {
             call.succeeded();
         }
     }
 
-    private static @Nullable HttpStatusCode status(@Nullable Object response) {
-        return response instanceof ResponseData data ? data.getHttpStatus() : null;
+    /** Returns 0 if there is none. A type of Spring Web here would break applications that do not have that. */
+    private static int status(@Nullable Object response) {
+        HttpStatusCode status = response instanceof ResponseData data ? data.getHttpStatus() : null;
+        return status == null ? 0 : status.value();
     }
 
     /** That is how a blocking caller cancels. */

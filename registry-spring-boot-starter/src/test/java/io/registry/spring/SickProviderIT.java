@@ -118,6 +118,20 @@ class SickProviderIT {
         assertOpenCallsToTheFirstAreHarmless(client, false);
     }
 
+    /** Spring Cloud parses the cookies of a response only if somebody observes the call. */
+    @ParameterizedTest
+    @EnumSource
+    void aCookieThatSpringRejectsFailsNoCall(Client client) throws IOException {
+        providers
+                .first(exchange -> {
+                    exchange.getResponseHeaders().add("Set-Cookie", "session=1; Domain=stock:8080");
+                    status(200).handle(exchange);
+                })
+                .register(CONSUMER.naming());
+
+        assertThat(post(client)).isTrue();
+    }
+
     @ParameterizedTest
     @EnumSource
     void aProviderThatAnswers500IsSetAsideAndNoCallIsRepeated(Client client) throws IOException {
