@@ -3,7 +3,7 @@ package io.registry.spring;
 import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.loadbalancer.Request;
@@ -102,12 +102,12 @@ final class Attempts {
         }
     }
 
-    <T> Mono<T> run(Mono<T> first, Supplier<Mono<T>> second) {
+    <T> Mono<T> run(Mono<T> first, Function<Throwable, Mono<T>> second) {
         return first.onErrorResume(
                         this::mayRepeat,
                         failure -> Mono.fromSupplier(() -> neverArrived(failure))
                                 .subscribeOn(Schedulers.boundedElastic())
-                                .flatMap(unsent -> unsent ? second.get() : Mono.error(failure)))
+                                .flatMap(unsent -> unsent ? second.apply(failure) : Mono.error(failure)))
                 .doOnCancel(() -> onCancel.run());
     }
 

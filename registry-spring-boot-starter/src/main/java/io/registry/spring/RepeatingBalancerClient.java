@@ -61,12 +61,20 @@ final class RepeatingBalancerClient extends BlockingLoadBalancerClient {
         if (headers == null) {
             return () -> {};
         }
-        Map<String, List<String>> saved = new LinkedHashMap<>();
-        headers.forEach((name, values) -> saved.put(name, new ArrayList<>(values)));
+        Map<String, List<String>> saved = copy(headers);
         return () -> {
-            headers.clear();
-            saved.forEach(headers::put);
+            // Headers that nobody has changed may be read-only.
+            if (!saved.equals(copy(headers))) {
+                headers.clear();
+                saved.forEach(headers::put);
+            }
         };
+    }
+
+    private static Map<String, List<String>> copy(HttpHeaders headers) {
+        Map<String, List<String>> copy = new LinkedHashMap<>();
+        headers.forEach((name, values) -> copy.put(name, new ArrayList<>(values)));
+        return copy;
     }
 
     private @Nullable ServiceInstance another(String service, ServiceInstance failed, RequestDataContext http) {

@@ -93,7 +93,7 @@ final class RepeatingExchanges {
             ClientRequest marked = ClientRequest.from(request)
                     .attribute(Attempts.ATTRIBUTE, attempts)
                     .build();
-            return attempts.run(attempt.apply(marked), () -> attempt.apply(marked));
+            return attempts.run(attempt.apply(marked), failure -> attempt.apply(marked));
         });
     }
 }

@@ -1,7 +1,9 @@
 package io.registry.spring;
 
+import static org.springframework.cloud.gateway.support.ServerWebExchangeUtils.GATEWAY_OBSERVATION_ATTR;
 import static org.springframework.cloud.gateway.support.ServerWebExchangeUtils.GATEWAY_REQUEST_URL_ATTR;
 
+import io.micrometer.observation.Observation;
 import java.net.URI;
 import org.springframework.cloud.gateway.filter.GatewayFilterChain;
 import org.springframework.cloud.gateway.filter.GlobalFilter;
@@ -39,7 +41,11 @@ final class RepeatingGatewayFilter implements GlobalFilter, Ordered {
         }
         Attempts attempts = new Attempts(settings);
         exchange.getAttributes().put(Attempts.ATTRIBUTE, attempts);
-        return attempts.run(chain.filter(exchange), () -> {
+        return attempts.run(chain.filter(exchange), failure -> {
+            // The gateway starts an observation for each attempt, and stops only the last.
+            if (exchange.getAttributes().remove(GATEWAY_OBSERVATION_ATTR) instanceof Observation first) {
+                first.error(failure).stop();
+            }
             ServerWebExchangeUtils.reset(exchange);
             exchange.getAttributes().put(GATEWAY_REQUEST_URL_ATTR, byName);
             return chain.filter(exchange);

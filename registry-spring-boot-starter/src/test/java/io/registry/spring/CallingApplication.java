@@ -3,6 +3,7 @@ package io.registry.spring;
 import static org.springframework.web.reactive.function.BodyInserters.fromPublisher;
 
 import feign.codec.Encoder;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.registry.api.NamingService;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -137,6 +138,10 @@ final class CallingApplication implements AutoCloseable {
 
     NamingService naming() {
         return context.getBean(NamingService.class);
+    }
+
+    MeterRegistry meters() {
+        return context.getBean(MeterRegistry.class);
     }
 
     /** Returns a builder of the test's own, which has the balancer's interceptor. */

@@ -4,6 +4,7 @@ import static io.registry.spring.Applications.await;
 import static io.registry.spring.HttpProviders.status;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.micrometer.core.instrument.LongTaskTimer;
 import io.registry.spring.CallingApplication.Client;
 import java.io.IOException;
 import java.time.Duration;
@@ -20,7 +21,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.springframework.http.HttpHeaders;
+import org.springframework.http.client.ClientHttpRequestInterceptor;
 import org.springframework.http.client.HttpComponentsClientHttpRequestFactory;
+import org.springframework.http.client.support.HttpRequestWrapper;
 import org.springframework.web.client.ResourceAccessException;
 import org.springframework.web.client.RestClient;
 
@@ -173,6 +177,48 @@ class SickProviderIT {
             assertThat(providers.atOthers).hasSize(60).containsOnly("order");
             assertThat(lines().get(0)).endsWith("address=" + dead.address() + " cause=cannot connect");
         }
+    }
+
+    @Test
+    void soDoesOneWhoseHeadersAnInterceptorHasMadeReadOnly() throws IOException {
+        ClientHttpRequestInterceptor sealing = (request, body, next) -> next.execute(
+                new HttpRequestWrapper(request) {
+                    @Override
+                    public HttpHeaders getHeaders() {
+                        return HttpHeaders.readOnlyHttpHeaders(super.getHeaders());
+                    }
+                },
+                body);
+        RestClient client = CONSUMER.restClient()
+                .requestInterceptors(all -> all.add(0, sealing))
+                .build();
+        try (RefusingPort dead = new RefusingPort()) {
+            providers.refusing(dead).others(1).register(CONSUMER.naming());
+
+            for (int turn = 0; turn < 2; turn++) {
+                assertThat(succeeds(client.post())).isTrue();
+            }
+        }
+    }
+
+    @Test
+    void theGatewayEndsTheObservationOfBothAttempts() throws IOException {
+        try (RefusingPort dead = new RefusingPort()) {
+            providers.refusing(dead).others(1).register(CONSUMER.naming());
+            int before = openObservations();
+
+            assertThat(failuresOf(4, CONSUMER, Client.GATEWAY)).isZero();
+
+            assertThat(CONSUMER.meters().find("http.client.requests.active").longTaskTimers())
+                    .isNotEmpty();
+            assertThat(openObservations()).isLessThanOrEqualTo(before);
+        }
+    }
+
+    private static int openObservations() {
+        return CONSUMER.meters().find("http.client.requests.active").longTaskTimers().stream()
+                .mapToInt(LongTaskTimer::activeTasks)
+                .sum();
     }
 
     @ParameterizedTest
