@@ -1,7 +1,10 @@
 package io.registry.api.model;
 
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Metadata keys that the registry interprets. Keys, units and defaults come from the wire protocol. A duration is
@@ -23,6 +26,18 @@ public final class PreservedMetadata {
 
     /** {@code true} exempts an instance from heartbeat expiry. */
     public static final String ENABLE_CLIENT_BEAT = "enableClientBeat";
+
+    /**
+     * The provider says that the instance is unhealthy, and the value says why. Consumers stop calling it, unless no other
+     * instance serves.
+     */
+    public static final String UNHEALTHY = "preserved.unhealthy";
+
+    /** As {@link #UNHEALTHY}, but the server's check has failed. Only the server sets it. */
+    public static final String CHECK_FAILED = "preserved.check.failed";
+
+    /** The most characters in a value of {@link #UNHEALTHY} or {@link #CHECK_FAILED}. */
+    public static final int REASON_LENGTH_MAX = 200;
 
     /** The default of {@link #HEART_BEAT_INTERVAL}. */
     public static final Duration DEFAULT_INTERVAL = Duration.ofSeconds(5);
@@ -56,6 +71,28 @@ public final class PreservedMetadata {
     /** Returns the milliseconds without a heartbeat after which an instance is removed. */
     public static long deleteTimeoutMillis(Map<String, String> metadata) {
         return millis(metadata, IP_DELETE_TIMEOUT, DEFAULT_DELETE_TIMEOUT);
+    }
+
+    /**
+     * Returns the instance with a reason under a key, or without the key if the reason is null. A reason is cut after
+     * {@value #REASON_LENGTH_MAX} characters.
+     */
+    public static Instance withReason(Instance instance, String key, @Nullable String reason) {
+        String value = reason;
+        if (value != null && value.length() > REASON_LENGTH_MAX) {
+            boolean splitsPair = Character.isHighSurrogate(value.charAt(REASON_LENGTH_MAX - 1));
+            value = value.substring(0, splitsPair ? REASON_LENGTH_MAX - 1 : REASON_LENGTH_MAX);
+        }
+        if (Objects.equals(instance.metadata().get(key), value)) {
+            return instance;
+        }
+        Map<String, String> metadata = new LinkedHashMap<>(instance.metadata());
+        if (value == null) {
+            metadata.remove(key);
+        } else {
+            metadata.put(key, value);
+        }
+        return instance.with(instance.weight(), instance.enabled(), metadata);
     }
 
     private static long millis(Map<String, String> metadata, String key, Duration otherwise) {

@@ -8,6 +8,7 @@ import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
 import io.registry.proto.json.InstanceJson;
 import io.registry.server.core.model.HeapBytes;
+import io.registry.server.core.model.naming.Sickness;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
@@ -46,6 +47,7 @@ public final class InstanceBytes implements Publication {
     private final byte[] json;
     private final int hash;
     private final int heapBytes;
+    private final boolean marked;
 
     /** The equal instance whose memory this one shares. It must stay in {@link #LIVE} as long. */
     @SuppressWarnings({"UnusedVariable", "unused"})
@@ -56,6 +58,7 @@ public final class InstanceBytes implements Publication {
         this.json = json;
         this.hash = lender == null ? HASH.hashBytes(json).asInt() : lender.hash;
         this.heapBytes = estimate(instance, json);
+        this.marked = Sickness.of(instance) != null;
         this.lender = lender;
     }
 
@@ -102,6 +105,11 @@ public final class InstanceBytes implements Publication {
 
     public Instance instance() {
         return instance;
+    }
+
+    /** Returns whether it has a {@link Sickness}, without a search of its metadata. */
+    public boolean isMarked() {
+        return marked;
     }
 
     @Override

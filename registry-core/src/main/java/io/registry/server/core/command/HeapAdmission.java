@@ -10,6 +10,7 @@ import io.registry.server.core.client.InstanceBytes;
 import io.registry.server.core.client.InstanceMemory;
 import io.registry.server.core.client.MirrorIds;
 import io.registry.server.core.client.Publication;
+import io.registry.server.core.model.naming.Sickness;
 import io.registry.server.core.service.Holdings;
 import io.registry.server.core.service.ServiceManager;
 import java.util.List;
@@ -129,8 +130,8 @@ final class HeapAdmission {
         List<InstanceBytes> after = now.instances();
         return before.size() == after.size()
                 && IntStream.range(0, after.size()).allMatch(i -> {
-                    Instance was = before.get(i).instance();
-                    Instance is = after.get(i).instance();
+                    Instance was = Sickness.unmarked(before.get(i).instance());
+                    Instance is = Sickness.unmarked(after.get(i).instance());
                     return is.equals(was.withHealthy(is.healthy()).with(is.weight(), is.enabled(), was.metadata()));
                 });
     }

@@ -9,6 +9,7 @@ import io.registry.api.model.ServiceKey;
 import io.registry.distro.port.DistroClock;
 import io.registry.server.core.client.InstanceInterner;
 import io.registry.server.core.model.naming.InstancePatch;
+import io.registry.server.core.model.naming.Sickness;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -44,7 +45,12 @@ public final class InstanceAcceptance {
         Names.checkInstanceId(instance.id());
         checkSettings(instance.weight(), instance.cluster(), instance.metadata());
         Names.checkAddress(instance.ip());
-        limits.checkMetadata(instance.metadata());
+        // A provider whose metadata fill the limit must still be able to say that it is unhealthy.
+        limits.checkMetadata(Sickness.unmarked(instance).metadata());
+        NodeLimits.checkText(
+                "metadata " + PreservedMetadata.UNHEALTHY,
+                Sickness.Kind.OWN_WORD.reasonOf(instance),
+                PreservedMetadata.REASON_LENGTH_MAX);
         String generator = instance.metadata()
                 .getOrDefault(PreservedMetadata.INSTANCE_ID_GENERATOR, PreservedMetadata.SIMPLE_GENERATOR);
         boolean simple = generator.isEmpty() || generator.equals(PreservedMetadata.SIMPLE_GENERATOR);
@@ -64,7 +70,8 @@ public final class InstanceAcceptance {
                 instance.enabled(),
                 instance.ephemeral(),
                 instance.cluster(),
-                instance.metadata()));
+                // A caller may send back what it has read from a list.
+                Sickness.Kind.CHECK.mark(instance, null).metadata()));
     }
 
     /** Checks the fields that a caller also sends with a heartbeat or an update of a registered instance. */

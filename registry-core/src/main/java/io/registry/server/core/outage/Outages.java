@@ -217,7 +217,7 @@ public final class Outages implements Consumer<RegistryEvent> {
         if (instances.isEmpty()) {
             return Outage.Cause.NO_INSTANCES;
         }
-        if (instances.stream().anyMatch(ServiceView::takesTraffic)) {
+        if (instances.stream().anyMatch(ServiceView::takesTraffic) || view.keepsSick()) {
             return null;
         }
         return instances.stream().anyMatch(Instance::healthy) ? Outage.Cause.OUT_OF_TRAFFIC : Outage.Cause.NONE_HEALTHY;

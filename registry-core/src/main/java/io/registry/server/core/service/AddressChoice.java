@@ -69,6 +69,7 @@ final class AddressChoice {
         amongReplicas = BinaryOperator.maxBy(Comparator.comparing(Candidate::healthy)
                 .thenComparing(Candidate::wantsTraffic)
                 .thenComparing(each -> !drained.test(each.bytes().instance()))
+                .thenComparing(each -> !each.bytes().isMarked())
                 .thenComparing(Candidate::version));
     }
 

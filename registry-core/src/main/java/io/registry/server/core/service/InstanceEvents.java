@@ -102,12 +102,12 @@ final class InstanceEvents {
             boolean isNew = arrive.test(instance);
             InstanceBytes before = stay.get(instance.key());
             if (before == null) {
-                if (!ServiceView.takesTraffic(instance)) {
+                if (each.isMarked() || !ServiceView.takesTraffic(instance)) {
                     addedIdle.add(instance.key());
                 }
                 events.publish(new RegistryEvent.InstanceAdded(key, instance, source, isNew));
             } else if (!before.equals(each)) {
-                outOfTraffic |= !ServiceView.takesTraffic(instance);
+                outOfTraffic |= (each.isMarked() && !before.isMarked()) || !ServiceView.takesTraffic(instance);
                 events.publish(new RegistryEvent.InstanceChanged(key, before.instance(), instance, source));
             }
         }

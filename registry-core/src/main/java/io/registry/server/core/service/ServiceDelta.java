@@ -43,8 +43,8 @@ public record ServiceDelta(long from, byte[] edits, ServicePayload put) {
         for (int place : places) {
             put.add(now.snapshot().instances().get(place));
         }
-        ServicePayload difference =
-                new ServicePayload(new InstanceSnapshot(now.revision(), put), now.reachProtectionThreshold(), false);
+        ServicePayload difference = new ServicePayload(
+                new InstanceSnapshot(now.revision(), put), now.reachProtectionThreshold(), now.keepsSick(), false);
         long bytes = difference.length() + (long) PLACE_BYTES * (edits.put.count + edits.removed.count);
         if (bytes * WORTH_TIMES > now.length()) {
             return null;

@@ -1,7 +1,9 @@
 package io.registry.server.core.service;
 
+import io.registry.api.model.Instance;
 import io.registry.server.codec.Deflated;
 import io.registry.server.core.client.InstanceBytes;
+import io.registry.server.core.model.naming.Sickness;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,12 +19,15 @@ public final class ServicePayload {
     private final InstanceSnapshot snapshot;
     private final long length;
     private final boolean reachProtectionThreshold;
+    private final boolean keepsSick;
     private final boolean emptyOnPurpose;
     private volatile byte @Nullable [] joined;
     private volatile @Nullable Deflated deflated;
     private volatile boolean incompressible;
 
-    ServicePayload(InstanceSnapshot snapshot, boolean reachProtectionThreshold, boolean emptyOnPurpose) {
+    ServicePayload(
+            InstanceSnapshot snapshot, boolean reachProtectionThreshold, boolean keepsSick, boolean emptyOnPurpose) {
+        this.keepsSick = keepsSick;
         this.snapshot = snapshot;
         this.reachProtectionThreshold = reachProtectionThreshold;
         this.emptyOnPurpose = emptyOnPurpose;
@@ -82,6 +87,16 @@ public final class ServicePayload {
     /** Returns whether so few instances are healthy that all are reported as healthy. */
     public boolean reachProtectionThreshold() {
         return reachProtectionThreshold;
+    }
+
+    /** Returns whether its instances with a {@link Sickness} are listed as healthy, because no other one serves. */
+    public boolean keepsSick() {
+        return keepsSick;
+    }
+
+    /** Returns whether this list presents an instance of its view as healthy. */
+    public boolean showsHealthy(Instance shown) {
+        return shown.healthy() || reachProtectionThreshold || (keepsSick && Sickness.of(shown) != null);
     }
 
     /** Returns whether the list is empty because instances were deregistered or disabled, rather than lost. */

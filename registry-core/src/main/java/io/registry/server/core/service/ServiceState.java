@@ -6,6 +6,7 @@ import io.registry.distro.model.ClientId;
 import io.registry.server.core.client.InstanceBytes;
 import io.registry.server.core.client.Published;
 import io.registry.server.core.model.naming.ServiceMetadata;
+import io.registry.server.core.model.naming.Sickness;
 import io.registry.server.core.persistent.PersistentState;
 import java.util.Collection;
 import java.util.HashSet;
@@ -95,9 +96,9 @@ record ServiceState(
         return stored.withOverrides(registered, addressOverrides.of(registered));
     }
 
-    /** Applies the service's overrides, and then the drains, to an instance. */
+    /** Applies the service's overrides, the drains and its {@link Sickness} to an instance. */
     Instance shown(Instance registered) {
-        return drains.applyTo(overridden(registered));
+        return Sickness.shown(registered, drains.applyTo(overridden(registered)));
     }
 
     /** Tests the visible instances with their overrides, without building a view. */

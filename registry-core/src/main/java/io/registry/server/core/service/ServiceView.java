@@ -11,6 +11,7 @@ import io.registry.server.core.client.Published;
 import io.registry.server.core.model.Dubbo;
 import io.registry.server.core.model.naming.ClusterConfig;
 import io.registry.server.core.model.naming.ServiceMetadata;
+import io.registry.server.core.model.naming.Sickness;
 import io.registry.server.core.model.naming.TrafficRule;
 import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.net.ip.Spellings;
@@ -57,8 +58,11 @@ public final class ServiceView {
             boolean healthyOnly,
             @Nullable ZoneFilter zone,
             boolean warm) {
-        boolean takes(Instance instance) {
-            return (!healthyOnly || instance.healthy()) && clusters.contains(instance.cluster());
+        /** Takes a sick instance in any case, since the list may have to keep it. */
+        boolean takes(InstanceBytes candidate) {
+            Instance instance = candidate.instance();
+            return (!healthyOnly || instance.healthy() || candidate.isMarked())
+                    && clusters.contains(instance.cluster());
         }
     }
 
@@ -106,10 +110,17 @@ public final class ServiceView {
 
     /** Whether the service takes calls now, and would take none without these instances. Nobody calls Dubbo's consumers. */
     public boolean isEmptiedBy(Predicate<Instance> withdrawn) {
+        boolean keepsSick = keepsSick();
         List<Instance> serving = instancesWithReplicas().stream()
+                .map(each -> keepsSick ? Sickness.ignored(each) : each)
                 .filter(ServiceView::takesTraffic)
                 .toList();
         return !serving.isEmpty() && serving.stream().allMatch(withdrawn) && !Dubbo.isConsumerRecord(key);
+    }
+
+    /** Returns whether consumers of all clusters are given the sick instances, because no other one serves. */
+    public boolean keepsSick() {
+        return whole().keepsSick();
     }
 
     public ServiceKey key() {
@@ -150,7 +161,7 @@ public final class ServiceView {
         return config == null ? ClusterConfig.DEFAULT : config;
     }
 
-    /** Returns all instances, including disabled ones, with overrides and drains applied. */
+    /** Returns all instances, including disabled ones, with overrides and drains applied. The sick ones are unhealthy. */
     public List<Instance> instances() {
         List<InstanceBytes> all = all();
         List<Instance> list = new ArrayList<>(all.size());
@@ -160,7 +171,7 @@ public final class ServiceView {
         return list;
     }
 
-    /** Returns what {@link #instances} would be without overrides and drains. */
+    /** Returns what {@link #instances} would be without overrides and drains, and with a sickness only as a mark. */
     public List<Instance> instancesAsRegistered() {
         return published().stream().map(InstanceBytes::instance).toList();
     }
@@ -468,13 +479,22 @@ public final class ServiceView {
     private ServicePayload made(@Nullable Filter filter) {
         List<InstanceBytes> chosen = new ArrayList<>();
         int healthy = 0;
+        int sick = 0;
         for (InstanceBytes candidate :
                 filter == null || filter.zone() == null ? all() : zoned().shownBy(filter.zone())) {
             Instance instance = candidate.instance();
-            if (instance.enabled() && (filter == null || filter.takes(instance))) {
+            if (instance.enabled() && (filter == null || filter.takes(candidate))) {
                 chosen.add(candidate);
                 healthy += instance.healthy() ? 1 : 0;
+                sick += candidate.isMarked() ? 1 : 0;
             }
+        }
+        boolean keepsSick = sick > 0 && onlySickCanServe(chosen);
+        if (keepsSick) {
+            chosen.replaceAll(each -> each.isMarked() ? shownHealthy(each) : each);
+            healthy += sick;
+        } else if (sick > 0 && filter != null && filter.healthyOnly()) {
+            chosen.removeIf(InstanceBytes::isMarked);
         }
         // Other lists keep their weights, so a warm-up in one zone sends no push to the others.
         if (filter != null && filter.warm() && anyWarmsUp(chosen)) {
@@ -482,11 +502,24 @@ public final class ServiceView {
         }
         boolean protect = state.reachesThreshold(healthy, chosen.size());
         if (protect) {
-            chosen.replaceAll(instance -> InstanceBytes.of(instance.instance().withHealthy(true), key));
+            chosen.replaceAll(this::shownHealthy);
         }
         boolean onPurpose = chosen.isEmpty() && (state.hasInstances() || state.leftOnPurpose());
         return new ServicePayload(
-                new InstanceSnapshot(revision(), Collections.unmodifiableList(chosen)), protect, onPurpose);
+                new InstanceSnapshot(revision(), Collections.unmodifiableList(chosen)), protect, keepsSick, onPurpose);
+    }
+
+    private static boolean onlySickCanServe(List<InstanceBytes> enabled) {
+        return enabled.stream().noneMatch(each -> takesTraffic(each.instance()))
+                && enabled.stream()
+                        .anyMatch(each -> each.isMarked() && each.instance().weight() > 0);
+    }
+
+    /** Drops the marks too, because Dubbo connects again to an instance whose metadata change. */
+    private InstanceBytes shownHealthy(InstanceBytes listed) {
+        return listed.instance().healthy()
+                ? listed
+                : InstanceBytes.of(Sickness.unmarked(listed.instance()).withHealthy(true), key);
     }
 
     private InstanceBytes warmed(InstanceBytes listed) {
@@ -518,9 +551,9 @@ public final class ServiceView {
 
     private List<InstanceBytes> collect() {
         List<InstanceBytes> all = published();
-        if (!state.stored().overrides().isEmpty() || !state.drains().all().isEmpty()) {
-            all.replaceAll(this::overridden);
-        }
+        boolean anyMayDiffer =
+                !state.stored().overrides().isEmpty() || !state.drains().all().isEmpty();
+        all.replaceAll(each -> anyMayDiffer || each.isMarked() ? overridden(each) : each);
         return all;
     }
 
