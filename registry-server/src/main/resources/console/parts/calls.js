@@ -47,6 +47,7 @@ const REQUESTS = {
   ServiceQueryRequest: 'GET.instance',
   ServiceListRequest: 'GET.service',
   SubscribeServiceRequest: 'POST.subscription',
+  AvoidanceRequest: 'POST.subscription',
   NamingFuzzyWatchRequest: 'POST.subscription',
   subscription: 'POST.subscription',
   watch: 'POST.subscription',

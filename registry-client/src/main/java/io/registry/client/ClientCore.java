@@ -4,6 +4,7 @@ import io.registry.api.ClientFigures;
 import io.registry.api.ClientStatus;
 import io.registry.api.error.RegistryException;
 import io.registry.api.model.ServiceKey;
+import io.registry.api.select.Avoided;
 import io.registry.client.access.TokenSource;
 import io.registry.client.cache.AskedLists;
 import io.registry.client.cache.ConfigFiles;
@@ -23,11 +24,13 @@ import io.registry.client.http.HttpCaller;
 import io.registry.client.listen.ChangeNotifier;
 import io.registry.client.listen.FuzzyWatches;
 import io.registry.client.listen.ListenerThreads;
+import io.registry.client.outlier.AvoidanceReports;
 import io.registry.client.outlier.AvoidedProviders;
 import io.registry.client.proxy.NamingClientProxy;
 import io.registry.client.proxy.NamingClientProxyDelegate;
 import io.registry.client.proxy.NamingGrpcClientProxy;
 import io.registry.client.proxy.NamingHttpClientProxy;
+import io.registry.client.redo.AvoidanceEntry;
 import io.registry.client.redo.Failures;
 import io.registry.client.redo.RedoService;
 import io.registry.client.redo.SingleRequests;
@@ -89,6 +92,7 @@ final class ClientCore {
     private final ClientOptions options;
     private final ServerList servers;
     private final ServiceCache cache;
+    private final AvoidanceReports reports;
     private final AvoidedProviders avoided;
     private final StreamViews streamViews = new StreamViews();
     private final DiskCache disk;
@@ -116,7 +120,8 @@ final class ClientCore {
         this.startup = new Startup(loop);
         this.options = options;
         this.servers = new ServerList(options.servers(), loop.random());
-        this.avoided = new AvoidedProviders(loop::nowNanos, loop::random);
+        this.reports = new AvoidanceReports(loop, this::report);
+        this.avoided = new AvoidedProviders(loop::nowNanos, loop::random, reports);
         this.cache = new ServiceCache(options.namespace(), options.pushEmptyProtection(), this::changed);
         Path directory = options.cacheDirectory().resolve(options.namespace());
         this.disk = new DiskCache(runtime, directory, options.endpoint(), options.servers());
@@ -395,6 +400,11 @@ final class ClientCore {
     private void changed(ServiceView view) {
         notifier.changed(view.info().service(), view.instances());
         disk.save(view);
+        reports.listed(view.info().service(), view.instances());
+    }
+
+    private void report(ServiceKey service, List<Avoided> avoidedNow) {
+        AvoidanceEntry.put(redo, service, avoidedNow);
     }
 
     private void confirm() {

@@ -20,11 +20,13 @@ public final class AvoidedProviders {
 
     private static final Logger log = LoggerFactory.getLogger(AvoidedProviders.class);
 
-    private record Changes(ServiceKey service, AtomicInteger aside) implements OutlierDetector.Listener {
+    private record Changes(ServiceKey service, AtomicInteger aside, AvoidanceReports reports)
+            implements OutlierDetector.Listener {
 
         @Override
         public void setAside(String address, String cause) {
             aside.incrementAndGet();
+            reports.failed(service, address, cause);
             log.warn(
                     "provider set aside until trial calls succeed: service={} address={} cause={}",
                     service.groupedName(),
@@ -33,23 +35,31 @@ public final class AvoidedProviders {
         }
 
         @Override
+        public void failedTrial(String address, String cause) {
+            reports.failed(service, address, cause);
+        }
+
+        @Override
         public void takenBack(String address, String reason) {
             aside.decrementAndGet();
+            reports.takenBack(service, address);
             log.info("provider taken back: service={} address={} reason={}", service.groupedName(), address, reason);
         }
     }
 
     private final LongSupplier clockNanos;
     private final DoubleSupplier random;
+    private final AvoidanceReports reports;
 
     /** One entry for each service that the application calls. */
     private final Map<ServiceKey, Outliers> services = new ConcurrentHashMap<>();
 
     private final AtomicInteger aside = new AtomicInteger();
 
-    public AvoidedProviders(LongSupplier clockNanos, DoubleSupplier random) {
+    public AvoidedProviders(LongSupplier clockNanos, DoubleSupplier random, AvoidanceReports reports) {
         this.clockNanos = clockNanos;
         this.random = random;
+        this.reports = reports;
     }
 
     /** Returns the outliers of a service, which are always the same object. */
@@ -58,7 +68,7 @@ public final class AvoidedProviders {
         return known != null
                 ? known
                 : services.computeIfAbsent(
-                        service, key -> new OutlierDetector(clockNanos, random, new Changes(key, aside)));
+                        service, key -> new OutlierDetector(clockNanos, random, new Changes(key, aside, reports)));
     }
 
     /** Returns whether a provider of any service is set aside. */

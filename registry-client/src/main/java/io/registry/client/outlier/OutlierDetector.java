@@ -35,6 +35,9 @@ public final class OutlierDetector implements Outliers {
         /** {@code cause} describes the last bad call. */
         void setAside(String address, String cause);
 
+        /** Hears of a further bad call of a provider that stays aside. */
+        default void failedTrial(String address, String cause) {}
+
         void takenBack(String address, String reason);
     }
 
@@ -242,6 +245,7 @@ public final class OutlierDetector implements Outliers {
             takeBack(provider, now, "no other instance does better");
         } else {
             provider.failTrial(now, calls);
+            listener.failedTrial(provider.address(), cause);
         }
     }
 

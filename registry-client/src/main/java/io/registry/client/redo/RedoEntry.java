@@ -83,6 +83,11 @@ public abstract class RedoEntry {
         return PayloadDecoder.decodeAck(answer);
     }
 
+    /** Whether the server knows the request. If not, the entry waits for another connection. */
+    boolean isUnderstoodOn(GrpcConnection connection) {
+        return true;
+    }
+
     /** Whether a response shows that the server accepts naming requests, which starts its probation. */
     boolean isNaming() {
         return true;

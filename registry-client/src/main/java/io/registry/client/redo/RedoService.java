@@ -163,7 +163,7 @@ public final class RedoService {
                 succeed(entry.take(entry.wanted));
             }
         }
-        if (connection == null) {
+        if (connection == null || !entry.isUnderstoodOn(connection)) {
             return;
         }
         if (entry.satisfied(connection)) {

@@ -19,6 +19,7 @@ import io.registry.proto.envelope.Envelope;
 import io.registry.proto.envelope.OutboundEnvelope;
 import io.registry.proto.json.InstanceJson;
 import io.registry.proto.json.ServiceInfoJson;
+import io.registry.proto.payload.AvoidanceRequest;
 import io.registry.proto.payload.BatchInstanceRequest;
 import io.registry.proto.payload.ClientRequest;
 import io.registry.proto.payload.ConfigRequest;
@@ -58,6 +59,11 @@ final class SimServer {
 
     /** Keeps tasks in arrival order. The process alone reorders them when a pause is extended. */
     private final Queue<Runnable> backlog = new ArrayDeque<>();
+
+    /** The reports of avoided providers that have arrived, also if the server has not announced that it takes them. */
+    final List<AvoidanceRequest> reports = new ArrayList<>();
+
+    boolean takesReports;
 
     private @Nullable SimProcess process;
     private int starts;
@@ -254,7 +260,10 @@ final class SimServer {
                 registered = true;
                 setups++;
                 registry.join(this);
-                channel.push(pushes().setupAck(Map.of("fuzzyWatch", true)));
+                channel.push(pushes().setupAck(
+                                takesReports
+                                        ? Map.of("fuzzyWatch", true, AvoidanceRequest.ABILITY, true)
+                                        : Map.of("fuzzyWatch", true)));
             }
         }
 
@@ -357,6 +366,10 @@ final class SimServer {
                                     1));
                 }
                 return Answers.fuzzyWatch();
+            }
+            if (payload instanceof AvoidanceRequest request) {
+                reports.add(request);
+                return Answers.avoidance();
             }
             return Answers.noHandler();
         }

@@ -22,6 +22,7 @@ public final class Answers {
 
     private static final OutboundEnvelope HEALTH_CHECK = plain("HealthCheckResponse");
     private static final OutboundEnvelope FUZZY_WATCH = plain("NamingFuzzyWatchResponse");
+    private static final OutboundEnvelope AVOIDANCE = plain("AvoidanceResponse");
     private static final OutboundEnvelope UNREGISTERED =
             error(PayloadError.UNREGISTERED, "Connection is unregistered.");
     private static final OutboundEnvelope NO_HANDLER = error(PayloadError.NO_HANDLER, "RequestHandler Not Found");
@@ -83,6 +84,10 @@ public final class Answers {
                 .field("missingCount", missingCount)
                 .field("missing", missing);
         return OutboundEnvelope.answer("AwaitSubscribersResponse", Bodies.endAnswer(json, true));
+    }
+
+    public static OutboundEnvelope avoidance() {
+        return AVOIDANCE;
     }
 
     public static OutboundEnvelope fuzzyWatch() {

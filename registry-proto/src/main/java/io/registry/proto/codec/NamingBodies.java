@@ -1,6 +1,8 @@
 package io.registry.proto.codec;
 
 import io.registry.api.model.ServiceKey;
+import io.registry.api.select.Avoided;
+import io.registry.proto.payload.AvoidanceRequest;
 import io.registry.proto.payload.AwaitSubscribersRequest;
 import io.registry.proto.payload.BatchInstanceRequest;
 import io.registry.proto.payload.InstanceRequest;
@@ -36,6 +38,7 @@ final class NamingBodies {
     private int pageNo;
     private int pageSize;
     private int timeoutMillis;
+    private List<Avoided> avoided = List.of();
 
     private NamingBodies() {}
 
@@ -69,6 +72,7 @@ final class NamingBodies {
             case "pageNo" -> pageNo = body.integer();
             case "pageSize" -> pageSize = body.integer();
             case "timeoutMillis" -> timeoutMillis = body.integer();
+            case "avoided" -> avoided = avoided(body);
             default -> body.skip();
         }
     }
@@ -81,6 +85,36 @@ final class NamingBodies {
             }
         }
         return Collections.unmodifiableList(instances);
+    }
+
+    private static List<Avoided> avoided(BodyParser body) throws MalformedBodyException {
+        List<Avoided> all = new ArrayList<>();
+        if (body.enterArray()) {
+            while (body.nextElement()) {
+                if (all.size() == AvoidanceRequest.AVOIDED_MAX) {
+                    throw new MalformedBodyException(
+                            "avoided: more than " + all.size() + " addresses (expected: at most " + all.size() + ")");
+                }
+                all.add(oneAvoided(body));
+            }
+        }
+        return all;
+    }
+
+    private static Avoided oneAvoided(BodyParser body) throws MalformedBodyException {
+        String address = "";
+        String cause = "";
+        boolean lasting = false;
+        body.enterObject();
+        for (String name = body.nextProperty(); name != null; name = body.nextProperty()) {
+            switch (name) {
+                case "address" -> address = body.string();
+                case "cause" -> cause = body.string();
+                case "lasting" -> lasting = body.bool();
+                default -> body.skip();
+            }
+        }
+        return new Avoided(address, cause, lasting);
     }
 
     /** Reads an instance of a request, in which Nacos takes null for 0 or false. */
@@ -144,6 +178,10 @@ final class NamingBodies {
 
     AwaitSubscribersRequest toAwait() {
         return new AwaitSubscribersRequest(namespace, serviceName, groupName, timeoutMillis, instance);
+    }
+
+    AvoidanceRequest toAvoidance() {
+        return new AvoidanceRequest(namespace, serviceName, groupName, avoided);
     }
 
     ServiceListRequest toList() {

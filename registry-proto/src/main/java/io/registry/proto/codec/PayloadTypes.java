@@ -1,5 +1,6 @@
 package io.registry.proto.codec;
 
+import io.registry.proto.payload.AvoidanceRequest;
 import io.registry.proto.payload.AwaitSubscribersRequest;
 import io.registry.proto.payload.BatchInstanceRequest;
 import io.registry.proto.payload.ConnectionSetupRequest;
@@ -55,6 +56,7 @@ public final class PayloadTypes {
             Map.entry(
                     AwaitSubscribersRequest.TYPE,
                     body -> NamingBodies.read(body).toAwait()),
+            Map.entry(AvoidanceRequest.TYPE, body -> NamingBodies.read(body).toAvoidance()),
             Map.entry(NamingFuzzyWatchRequest.TYPE, FuzzyWatchBody::read));
 
     private static final Set<String> ACKS = Set.of(

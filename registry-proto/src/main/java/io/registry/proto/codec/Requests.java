@@ -1,8 +1,10 @@
 package io.registry.proto.codec;
 
+import io.registry.api.select.Avoided;
 import io.registry.proto.envelope.OutboundEnvelope;
 import io.registry.proto.json.Utf8Json;
 import io.registry.proto.payload.Ack;
+import io.registry.proto.payload.AvoidanceRequest;
 import io.registry.proto.payload.AwaitSubscribersRequest;
 import io.registry.proto.payload.BatchInstanceRequest;
 import io.registry.proto.payload.ClientRequest;
@@ -164,6 +166,19 @@ public final class Requests {
             Utf8Json json =
                     naming(request).field("subscribe", request.subscribe()).field("clusters", request.clusters());
             return Bodies.endRequest(json, NAMING);
+        }
+
+        @Override
+        public byte[] avoidance(AvoidanceRequest request) {
+            Utf8Json json = naming(request).name("avoided").beginArray();
+            for (Avoided each : request.avoided()) {
+                json.beginObject()
+                        .field("address", each.address())
+                        .field("cause", each.cause())
+                        .field("lasting", each.lasting())
+                        .endObject();
+            }
+            return Bodies.endRequest(json.endArray(), NAMING);
         }
 
         @Override

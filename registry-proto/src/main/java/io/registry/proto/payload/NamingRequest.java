@@ -10,7 +10,8 @@ public sealed interface NamingRequest extends RequestPayload
                 ServiceQueryRequest,
                 SubscribeServiceRequest,
                 ServiceListRequest,
-                AwaitSubscribersRequest {
+                AwaitSubscribersRequest,
+                AvoidanceRequest {
 
     /** Returns the namespace id; the default namespace if the client sent none. */
     String namespace();

@@ -37,6 +37,8 @@ public sealed interface RequestPayload extends ClientRequest
 
         R awaitSubscribers(AwaitSubscribersRequest request);
 
+        R avoidance(AvoidanceRequest request);
+
         R fuzzyWatch(NamingFuzzyWatchRequest request);
     }
 }

@@ -17,6 +17,7 @@
  *   <li>The setup's label {@code maxMessageBytes} declares the largest message that the client accepts.
  *   <li>{@link AwaitSubscribersRequest}, with the ability {@code awaitSubscribers}, waits until all subscribers have
  *       acknowledged this connection's writes.
+ *   <li>{@link AvoidanceRequest}, with the ability {@code reportAvoided}, tells operators which instances a consumer avoids.
  *   <li>{@link ServerPush.ListWithheld}, with the ability {@code notifyListWithheld}, says that a list has outgrown the
  *       client's limit.
  *   <li>In the response to a listener, {@code deniedConfigs} lists the entries that were skipped for lack of permission.

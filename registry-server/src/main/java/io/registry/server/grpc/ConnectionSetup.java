@@ -6,6 +6,7 @@ import io.registry.proto.codec.PayloadDecoder;
 import io.registry.proto.codec.Pushes;
 import io.registry.proto.envelope.ClientMessageLimit;
 import io.registry.proto.envelope.Envelope;
+import io.registry.proto.payload.AvoidanceRequest;
 import io.registry.proto.payload.AwaitSubscribersRequest;
 import io.registry.proto.payload.ConnectionSetupRequest;
 import io.registry.proto.payload.ServerPush;
@@ -68,6 +69,7 @@ final class ConnectionSetup {
         Map<String, Boolean> abilities = abilities();
         abilities.put(AwaitSubscribersRequest.ABILITY, true);
         abilities.put(ServerPush.NotifyChange.ABILITY, true);
+        abilities.put(AvoidanceRequest.ABILITY, true);
         return abilities;
     }
 

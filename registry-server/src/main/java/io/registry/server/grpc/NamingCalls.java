@@ -6,6 +6,7 @@ import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
 import io.registry.proto.codec.Answers;
 import io.registry.proto.envelope.OutboundEnvelope;
+import io.registry.proto.payload.AvoidanceRequest;
 import io.registry.proto.payload.AwaitSubscribersRequest;
 import io.registry.proto.payload.BatchInstanceRequest;
 import io.registry.proto.payload.InstanceRequest;
@@ -207,6 +208,12 @@ public final class NamingCalls {
             throw new MessageTooLargeException(limit.refusal(found));
         }
         return caller.compression().encode(found, envelope);
+    }
+
+    CompletionStage<OutboundEnvelope> avoidance(Caller caller, AvoidanceRequest request) {
+        return connections
+                .avoids(caller.client(), RequestChecks.service(request), request.avoided())
+                .thenApply(done -> Answers.avoidance());
     }
 
     /** Ignores the selector that clients may send. */

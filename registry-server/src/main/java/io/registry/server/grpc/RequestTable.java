@@ -8,6 +8,7 @@ import io.registry.proto.codec.PayloadDecoder;
 import io.registry.proto.codec.PayloadTypes;
 import io.registry.proto.envelope.Envelope;
 import io.registry.proto.envelope.OutboundEnvelope;
+import io.registry.proto.payload.AvoidanceRequest;
 import io.registry.proto.payload.AwaitSubscribersRequest;
 import io.registry.proto.payload.BatchInstanceRequest;
 import io.registry.proto.payload.ConfigRequest;
@@ -95,6 +96,13 @@ final class RequestTable {
                     Rule.DISCOVER,
                     RequestTable::service,
                     NamingCalls::subscribe),
+            naming(
+                    AvoidanceRequest.TYPE,
+                    "AvoidanceResponse",
+                    payload(AvoidanceRequest.class),
+                    Rule.DISCOVER,
+                    RequestTable::service,
+                    NamingCalls::avoidance),
             naming(
                     ServiceListRequest.TYPE,
                     "ServiceListResponse",

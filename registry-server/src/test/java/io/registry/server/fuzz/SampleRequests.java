@@ -46,6 +46,9 @@ final class SampleRequests {
             Map.entry(
                     "BatchInstanceRequest",
                     SERVICE + "\"type\":\"batchRegisterInstance\",\"instances\":[" + INSTANCE + "]"),
+            Map.entry(
+                    "AvoidanceRequest",
+                    SERVICE + "\"avoided\":[{\"address\":\"10.0.0.1:80\",\"cause\":\"status 500\",\"lasting\":true}]"),
             Map.entry("AwaitSubscribersRequest", SERVICE + "\"timeoutMillis\":0,\"instance\":" + INSTANCE),
             Map.entry("ServiceQueryRequest", SERVICE + "\"cluster\":\"\",\"healthyOnly\":false"),
             Map.entry("SubscribeServiceRequest", SERVICE + "\"clusters\":\"\",\"subscribe\":true"),

@@ -5,6 +5,7 @@ import io.registry.api.error.RegistryException;
 import io.registry.api.model.Instance;
 import io.registry.api.model.InstanceKey;
 import io.registry.api.model.ServiceKey;
+import io.registry.api.select.Avoided;
 import io.registry.distro.DistroProtocol;
 import io.registry.distro.model.ClientId;
 import io.registry.distro.model.ClientKind;
@@ -322,6 +323,14 @@ public final class ConnectionOperator {
     public CompletionStage<@Nullable Void> unsubscribe(ClientId client, ServiceKey service, Selection selection) {
         return loop.call(() -> {
             pushes.unsubscribe(client, service, selection);
+            return null;
+        });
+    }
+
+    /** Replaces what a client says it avoids in a service. */
+    public CompletionStage<@Nullable Void> avoids(ClientId client, ServiceKey service, List<Avoided> avoided) {
+        return loop.call(() -> {
+            pushes.avoids(client, service, avoided);
             return null;
         });
     }

@@ -6,6 +6,7 @@ import io.registry.api.check.Names;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.api.model.ServiceKey;
+import io.registry.api.select.Avoided;
 import io.registry.distro.model.ClientId;
 import io.registry.distro.port.DistroClock;
 import io.registry.server.core.client.HolderId;
@@ -86,6 +87,7 @@ public final class PushService implements Consumer<RegistryEvent> {
     private final FailedPushes failedPushes;
     private final WithheldLists withheld;
     private final SubscriptionBytes bytes;
+    private final Avoidances avoidances;
     final Map<ClientId, Subscriber> subscribers = new ConcurrentHashMap<>();
     final Map<ServiceKey, Topic> topics = new ConcurrentHashMap<>();
 
@@ -141,6 +143,7 @@ public final class PushService implements Consumer<RegistryEvent> {
         this.queue = new PushQueue(loop, nanos, config, this::pushQueued);
         this.deferred = new DeferredServices(loop, enabled, topics, queue);
         this.bytes = new SubscriptionBytes(config.subscriptionBytes());
+        this.avoidances = new Avoidances(bytes);
         this.acknowledgements = new Acknowledgements(loop, clock, config.ackTimeout());
     }
 
@@ -169,6 +172,7 @@ public final class PushService implements Consumer<RegistryEvent> {
             ofService.forEach(this::drop);
         }
         gone.slots.clear();
+        avoidances.gone(client);
         bytes.gone(gone);
     }
 
@@ -215,10 +219,7 @@ public final class PushService implements Consumer<RegistryEvent> {
      * state, the caller must respond with a refusal; see {@link WithheldLists}.
      */
     public ServiceAnswer subscribe(ClientId client, ServiceKey service, Selection selection) {
-        Subscriber subscriber = subscribers.get(client);
-        if (subscriber == null) {
-            throw new RegistryException(ErrorCode.UNREGISTERED, "Connection is unregistered.");
-        }
+        Subscriber subscriber = attached(client);
         PushSlot existing = subscriber.slot(service, selection);
         boolean begins = existing == null;
         PushSlot slot = existing == null ? add(subscriber, service, selection) : existing;
@@ -248,6 +249,24 @@ public final class PushService implements Consumer<RegistryEvent> {
             repeat(slot, view);
         }
         return answer;
+    }
+
+    private Subscriber attached(ClientId client) {
+        Subscriber subscriber = subscribers.get(client);
+        if (subscriber == null) {
+            throw new RegistryException(ErrorCode.UNREGISTERED, "Connection is unregistered.");
+        }
+        return subscriber;
+    }
+
+    /** Replaces what a client says it avoids in a service. */
+    public void avoids(ClientId client, ServiceKey service, List<Avoided> avoided) {
+        Names.checkService(service);
+        avoidances.put(attached(client), service, avoided);
+    }
+
+    public Avoidances avoidances() {
+        return avoidances;
     }
 
     private PushSlot add(Subscriber subscriber, ServiceKey service, Selection selection) {

@@ -18,6 +18,7 @@ final class GrpcMutations {
             "ServiceListRequest",
             "NamingFuzzyWatchRequest",
             "AwaitSubscribersRequest",
+            "AvoidanceRequest",
             "ServerCheckRequest",
             "HealthCheckRequest",
             "ConnectionSetupRequest",
