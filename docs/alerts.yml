@@ -78,6 +78,25 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $value }} unnamed services have subscribers and no serving instance; at most 100 are named, if Prometheus may discover them"
+      - alert: RegistryInstanceSick
+        # A series begins when its instance has been sick for a minute.
+        expr: max without (instance, pod) (registry_instance_sick{all_sick="false"}) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.address }} of {{ $labels.service_name }} ({{ $labels.namespace_id }}, {{ $labels.group_name }}) is sick, according to the {{ $labels.source }}: {{ $labels.cause }}"
+      - alert: RegistryAllInstancesSick
+        expr: max without (instance, pod) (registry_instance_sick{all_sick="true"}) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "All instances of {{ $labels.service_name }} ({{ $labels.namespace_id }}, {{ $labels.group_name }}) are sick and still get calls; {{ $labels.address }}, according to the {{ $labels.source }}: {{ $labels.cause }}"
+      - alert: RegistryManyInstancesSick
+        expr: >-
+          max without (instance, pod) (registry_instances_sick
+          - (count without (namespace_id, group_name, service_name, address, source, cause, all_sick) (registry_instance_sick) or registry_instances_sick * 0)) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} unnamed instances are sick; at most 10 of a service and 100 in all are named, if Prometheus may discover them"
       - alert: RegistryServiceUnhealthy
         expr: max without (instance, pod) (registry_problem_severity{kind="unhealthy"}) >= 2
         for: 5m

@@ -34,6 +34,35 @@ tests:
             exp_annotations:
               summary: 2 unnamed services have subscribers and no serving instance; at most 100 are named, if Prometheus may discover them
 
+  - name: a sick instance is one alert for all members, and those without a series are counted
+    interval: 1m
+    input_series:
+      - series: registry_instance_sick{instance="a",namespace_id="prod",group_name="SHOP",service_name="orders",address="10.0.0.9:80",source="consumers",cause="status 500",all_sick="false"}
+        values: 1x5
+      - series: registry_instance_sick{instance="b",namespace_id="prod",group_name="SHOP",service_name="orders",address="10.0.0.9:80",source="consumers",cause="status 500",all_sick="false"}
+        values: 1x5
+      - series: registry_instance_sick{instance="a",namespace_id="prod",group_name="SHOP",service_name="stock",address="10.0.0.8:80",source="provider",cause="db",all_sick="true"}
+        values: 1x5
+      - {series: 'registry_instances_sick{instance="a"}', values: 2x2 7x3}
+    alert_rule_test:
+      - alertname: RegistryInstanceSick
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace_id: prod, group_name: SHOP, service_name: orders, address: "10.0.0.9:80", source: consumers, cause: status 500, all_sick: "false"}
+            exp_annotations: {summary: "10.0.0.9:80 of orders (prod, SHOP) is sick, according to the consumers: status 500"}
+      - alertname: RegistryAllInstancesSick
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: {severity: critical, namespace_id: prod, group_name: SHOP, service_name: stock, address: "10.0.0.8:80", source: provider, cause: db, all_sick: "true"}
+            exp_annotations: {summary: "All instances of stock (prod, SHOP) are sick and still get calls; 10.0.0.8:80, according to the provider: db"}
+      - {alertname: RegistryManyInstancesSick, eval_time: 2m}
+      - alertname: RegistryManyInstancesSick
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: 5 unnamed instances are sick; at most 10 of a service and 100 in all are named, if Prometheus may discover them
+
   - name: a disk that stays slow is reported, also with few writes, but a slow start, one long sync and an idle disk are not
     interval: 1m
     input_series:

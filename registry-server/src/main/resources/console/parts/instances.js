@@ -15,6 +15,7 @@ import {lastServingWarning} from './drains.js';
 import {shortName} from './dubbo.js';
 import {editedMetadata, metadata, metadataField, metadataParam} from './metadata.js';
 import {adjust, disable, enable, weightField} from './overrides.js';
+import {sickness} from './sickness.js';
 
 const PATH = 'admin/ns/instance';
 const DETAIL = 'admin/ns/catalog/service';
@@ -30,15 +31,7 @@ export function instanceTable(page, {withService = false, checks = [], empty}) {
       [
         withService && {title: t('service'), sort: 'service', cell: serviceOf},
         {title: t('address'), sort: 'address', cell: row => [addressLink(row), client(row)]},
-        {
-          title: t('state'),
-          sort: 'state',
-          cell: row =>
-            html`${row.state === 'serving' && row.shown?.weight === 0 ? badge('warn', t('noWeight')) : badge(TONES[row.state] ?? 'warn', term('state', row.state))}<small
-                class="why"
-                >${why(row, checks)}</small
-              >`,
-        },
+        {title: t('state'), sort: 'state', cell: row => [state(row), explained(row, checks)]},
         {title: t('instanceCluster'), sort: 'cluster', cell: row => row.clusterName},
         {title: t('weight'), sort: 'weight', kind: 'number', cell: weight},
         {title: t('metadata'), cell: row => metadata(row.shown?.metadata)},
@@ -70,6 +63,19 @@ function client({clientId, source}) {
   const kind = term('client', source ?? clientId.split('#')[1] ?? 'gRPC');
   return html`<small class="client">${textLink(kind, link('address', {clientId}))}</small>`;
 }
+
+/** @param {Instance} row */
+function state(row) {
+  if (row.state === 'serving' && row.shown?.weight === 0) return badge('warn', t('noWeight'));
+  const name = row.state === 'serving' && row.sick ? 'avoided' : row.state;
+  return badge(TONES[name] ?? 'warn', term('state', name));
+}
+
+/** @param {Instance} row @param {Check[]} checks */
+const explained = (row, checks) => [
+  row.sick && row.state === 'unhealthy' ? nothing : html`<small class="why">${why(row, checks)}</small>`,
+  row.sick ? sickness(row.sick) : nothing,
+];
 
 /** @param {Instance} row @param {Check[]} checks */
 function why(row, checks) {

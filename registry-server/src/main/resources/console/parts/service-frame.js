@@ -17,10 +17,10 @@ export const SERVICE_STATES = /** @type {const} */ ({
 });
 
 /** @param {ServiceRow} row */
-export function stateOf({instances, serving, outage}) {
+export function stateOf({instances, serving, outage, avoided}) {
   if (outage) return 'down';
   if (!serving) return instances ? 'none-serving' : 'empty';
-  return serving < instances ? 'partly-serving' : 'serving';
+  return serving < instances || avoided ? 'partly-serving' : 'serving';
 }
 
 /** @param {ServiceRow} row */

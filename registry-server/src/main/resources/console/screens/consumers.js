@@ -3,6 +3,7 @@ import {joined} from '../errors.js';
 import {html, nothing} from '../lit.js';
 import {watch} from '../live.js';
 import {trailThrough} from '../parts/service-frame.js';
+import {sickness} from '../parts/sickness.js';
 import {subscriptionTable} from '../parts/subscriptions.js';
 import {administers} from '../rights.js';
 import {chosenAddress, chosenService, joinAddress, listing, route} from '../route.js';
@@ -94,7 +95,8 @@ function explanation(params, need) {
         reason === 'serving' ? 'good' : 'warn',
         html`<span role="status"
           ><strong>${params.ip}:${params.port}</strong> ${term('reason', reason, text)}
-          ${instance?.source === 'mirror' ? t('mirroredInstance') : ''}</span
+          ${instance?.source === 'mirror' ? t('mirroredInstance') : ''}
+          ${instance?.sick ? sickness(instance.sick) : nothing}</span
         >`,
       ),
     need,

@@ -71,6 +71,7 @@ function instancesView({summary, instances, reachProtectionThreshold}) {
           writeButton('services', service, t('letGo'), () => letGo(service)),
         ])
       : nothing,
+    instances.pageItems.some(row => row.stillListed) ? notice('warn', t('allSick')) : nothing,
     reachProtectionThreshold ? notice('warn', t('threshold')) : nothing,
     figures([
       [t('instances'), summary.instances],

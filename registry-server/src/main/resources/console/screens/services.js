@@ -91,6 +91,7 @@ function serviceList(page) {
           cell: row => [
             serviceState(row),
             row.outage && html`<small>${t('outageSubscriptions', row.outage.subscriptions)}</small>`,
+            row.avoided && html`<small>${t('avoidedCount', row.avoided)}</small>`,
           ],
         },
         {title: t('instances'), sort: 'instances', cell: serviceHealth},

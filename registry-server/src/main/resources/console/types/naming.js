@@ -7,10 +7,11 @@
  * @typedef {Patch & Service & {scope: string, ip?: string, port?: number, clusterName?: string}} Override
  * @typedef {{service: Service, ip: string, port: number, clusterName: string, state: string, clientId?: string,
  *   registered?: Settings, shown?: Settings, override?: Patch, cause?: string, atMillis?: number,
- *   source?: string}} Instance
+ *   source?: string, sick?: Diagnosis, stillListed?: boolean}} Instance
+ * @typedef {{source: string, cause: string, consumers: number}} Diagnosis
  * @typedef {{service: Service, ephemeral: boolean, instances: number, serving: number, unhealthy: number,
  *   disabled: number, mirrored?: number, metadata?: Record<string, string>,
- *   outage?: {sinceMillis: number, subscriptions: number}, application?: string}} ServiceRow
+ *   outage?: {sinceMillis: number, subscriptions: number}, application?: string, avoided?: number}} ServiceRow
  * @typedef {{namespaceId: string, application: string, processes: number, interfaces: number, service?: ServiceRow,
  *   providers: number, serving: number, unhealthy: number,
  *   state?: 'down' | 'empty' | 'none-serving' | 'partly-serving' | 'serving'}} ApplicationRow

@@ -22,6 +22,7 @@ export default {
   'problem.config-lost': 'Configuration missing',
   'problem.config-rejected': 'Configuration not applied',
   'problem.loss-held': 'Mass-loss protection',
+  'problem.sick': 'Sick instances',
   'problem.unhealthy': 'Unhealthy instances',
   'problem.subscriber-behind': 'Consumers behind',
   'problem.list-too-large': 'List too large',
@@ -243,6 +244,35 @@ export default {
     '{count} of {total} instances of {service} were lost at once. Consumers are still shown them, for {seconds} s at most.',
   'advice.loss-held':
     'Find out whether they have died, or cannot reach the registry. If they are gone, open the service and let them go.',
+  'text.sick-by-own-word': '{count} of {total} instances of {service} report being unhealthy ({why}): {addresses}.',
+  'advice.sick-by-own-word':
+    'Read their logs and health endpoints. They get calls again once they report being healthy.',
+  'text.sick-by-check': "{count} of {total} instances of {service} fail the registry's check ({why}): {addresses}.",
+  'advice.sick-by-check':
+    'Read their logs, and call the checked path yourself. They get calls again once the check passes.',
+  'text.all-sick-by-own-word':
+    '{count} of {total} instances of {service} report being unhealthy ({why}): {addresses}. No other one serves, so consumers still get them.',
+  'advice.all-sick-by-own-word':
+    'Look at what they share, such as a database. Until that works, calls to them may fail.',
+  'text.all-sick-by-check':
+    "{count} of {total} instances of {service} fail the registry's check ({why}): {addresses}. No other one serves, so consumers still get them.",
+  'advice.all-sick-by-check':
+    "Look at what they share, such as a database. If they work, correct the check's path or port, or the network from the registry to them.",
+  'text.avoided-status':
+    'Consumers avoid {count} of {total} instances of {service}, whose calls end with {why}: {addresses}. Consumers that avoid each: {consumers}.',
+  'advice.avoided-status': 'Read their logs, and then restart or drain them.',
+  'text.avoided-slow':
+    'Consumers avoid {count} of {total} instances of {service}, whose calls are slow or hang: {addresses}. Consumers that avoid each: {consumers}.',
+  'advice.avoided-slow':
+    'Look at their load, their garbage collection and a thread dump, and then restart or drain them.',
+  'text.avoided-unreachable':
+    'Consumers avoid {count} of {total} instances of {service}, whose calls cannot connect: {addresses}. Consumers that avoid each: {consumers}.',
+  'advice.avoided-unreachable':
+    'Check that they listen at these addresses, and the network between them and their consumers.',
+  'text.avoided-failing':
+    'Consumers avoid {count} of {total} instances of {service}, whose calls fail: {addresses}. Consumers that avoid each: {consumers}.',
+  'advice.avoided-failing':
+    "The consumers' logs name the error. Read the providers' logs too, and then restart or drain them.",
   'text.heartbeats-missed': '{count} of {total} in {service}: {addresses}.',
   'advice.heartbeats-missed':
     'Heartbeats timed out, or the client registered as unhealthy. Check that they are running and can reach the registry.',

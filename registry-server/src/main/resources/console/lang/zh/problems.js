@@ -22,6 +22,7 @@ export default {
   'problem.config-lost': '配置缺失',
   'problem.config-rejected': '配置未生效',
   'problem.loss-held': '大规模掉线保护',
+  'problem.sick': '实例异常',
   'problem.unhealthy': '实例不健康',
   'problem.subscriber-behind': '消费者滞后',
   'problem.list-too-large': '列表过大',
@@ -174,6 +175,29 @@ export default {
   'advice.audit-gaps': '请检查磁盘是否已满或过慢；如果审计日志也输出到标准输出，请同时检查读取输出的程序。',
   'text.loss-held': '{service} 的 {total} 个实例中有 {count} 个同时掉线，消费者最多还会在 {seconds} 秒内获得它们。',
   'advice.loss-held': '请确认它们是已宕机，还是连不上注册中心。若确已下线，请在服务页面结束暂留。',
+  'text.sick-by-own-word': '{service} 的 {total} 个实例中有 {count} 个自报不健康（{why}）：{addresses}。',
+  'advice.sick-by-own-word': '请查看它们的日志和健康端点。它们自报恢复健康后会重新获得调用。',
+  'text.sick-by-check': '{service} 的 {total} 个实例中有 {count} 个未通过注册中心的健康检查（{why}）：{addresses}。',
+  'advice.sick-by-check': '请查看它们的日志，并手动访问被检查的路径。检查通过后它们会重新获得调用。',
+  'text.all-sick-by-own-word':
+    '{service} 的 {total} 个实例中有 {count} 个自报不健康（{why}）：{addresses}。没有其他可用实例，因此消费者仍会获得它们。',
+  'advice.all-sick-by-own-word': '请检查它们共同依赖的组件，例如数据库。在其恢复之前，对它们的调用可能失败。',
+  'text.all-sick-by-check':
+    '{service} 的 {total} 个实例中有 {count} 个未通过注册中心的健康检查（{why}）：{addresses}。没有其他可用实例，因此消费者仍会获得它们。',
+  'advice.all-sick-by-check':
+    '请检查它们共同依赖的组件，例如数据库。若实例工作正常，请修正检查的路径或端口，或注册中心到实例的网络。',
+  'text.avoided-status':
+    '{service} 的 {total} 个实例中有 {count} 个因调用返回 {why} 而被消费者避开：{addresses}。避开各实例的消费者数：{consumers}。',
+  'advice.avoided-status': '请查看它们的日志，然后重启或摘流。',
+  'text.avoided-slow':
+    '{service} 的 {total} 个实例中有 {count} 个因响应过慢或无响应而被消费者避开：{addresses}。避开各实例的消费者数：{consumers}。',
+  'advice.avoided-slow': '请查看它们的负载、垃圾回收和线程转储，然后重启或摘流。',
+  'text.avoided-unreachable':
+    '{service} 的 {total} 个实例中有 {count} 个因无法连接而被消费者避开：{addresses}。避开各实例的消费者数：{consumers}。',
+  'advice.avoided-unreachable': '请检查它们是否在这些地址上监听，以及消费者与它们之间的网络。',
+  'text.avoided-failing':
+    '{service} 的 {total} 个实例中有 {count} 个因调用失败而被消费者避开：{addresses}。避开各实例的消费者数：{consumers}。',
+  'advice.avoided-failing': '消费者的日志记录了具体错误。请同时查看提供者的日志，然后重启或摘流。',
   'text.heartbeats-missed': '{service} 的 {total} 个实例中有 {count} 个不健康：{addresses}。',
   'advice.heartbeats-missed': '心跳超时，或客户端注册时即声明不健康。请检查它们是否在运行，且能连通注册中心。',
   'text.checks-fail': '{service} 的 {total} 个实例中有 {count} 个不健康：{addresses}。',

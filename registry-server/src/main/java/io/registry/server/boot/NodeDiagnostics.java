@@ -14,6 +14,8 @@ import io.registry.server.diagnostics.OutageProblems;
 import io.registry.server.diagnostics.ProblemWatch;
 import io.registry.server.diagnostics.RecentChanges;
 import io.registry.server.diagnostics.RisingCounter;
+import io.registry.server.diagnostics.SickWatch;
+import io.registry.server.metrics.SickMeters;
 import java.time.Duration;
 import java.util.Map;
 
@@ -25,6 +27,7 @@ record NodeDiagnostics(
         InstanceJournal journal,
         RecentChanges recent,
         HealthWatch unhealthy,
+        SickWatch sick,
         DubboPortWatch dubboPorts,
         DeniedCalls denied,
         LossCheck loss,
@@ -61,6 +64,10 @@ record NodeDiagnostics(
                 base.properties().grpcConfig().limits().total(),
                 address)));
         problems.add(unhealthy);
+        SickWatch sick =
+                new SickWatch(local.services(), state.core().pushes().avoidances(), state.members(), local.clock());
+        SickMeters.bind(sick, base.meters());
+        problems.add(sick);
         DubboPortWatch dubboPorts = new DubboPortWatch(local.services());
         problems.add(dubboPorts);
         problems.add(denied);
@@ -98,6 +105,7 @@ record NodeDiagnostics(
                         local.loop(), base.clock()::wallMillis, base.threads().disk()::execute),
                 new RecentChanges(base.clock()::wallMillis),
                 unhealthy,
+                sick,
                 dubboPorts,
                 denied,
                 loss,

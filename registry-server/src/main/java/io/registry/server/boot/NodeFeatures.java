@@ -101,12 +101,14 @@ record NodeFeatures(Features all, SdkServer grpc, Rebalancer rebalancer) {
                 properties.notifications(),
                 properties.cluster().name(),
                 properties.dataDir(),
-                diagnostics.everywhere());
+                diagnostics.everywhere(),
+                diagnostics.sick());
         MaintenanceFeature maintenance = maintenance(context, base, state.raft(), auth, setLogLevel);
         ConsoleFeature.Sources shown = new ConsoleFeature.Sources(
                 udp.subscriptions(),
                 config.polls(),
                 diagnostics.recent(),
+                diagnostics.sick(),
                 health.results(),
                 state.sampler(),
                 properties.access().config(),

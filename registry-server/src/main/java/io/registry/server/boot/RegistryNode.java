@@ -166,6 +166,7 @@ final class RegistryNode {
                 state.overrideExpiry(),
                 diagnostics.audit(),
                 diagnostics.unhealthy(),
+                diagnostics.sick(),
                 diagnostics.dubboPorts()));
         subscribers.addAll(features.wire(routes, meters, diagnostics.problems()));
         subscribers.add(diagnostics.recent());

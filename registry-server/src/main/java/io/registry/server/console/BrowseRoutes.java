@@ -183,7 +183,8 @@ final class BrowseRoutes {
         String namespace = params.get(NAMESPACE);
         String application = params.get(APPLICATION);
         ServiceRow.State state = params.get(STATE);
-        Function<ServiceKey, ServiceRow> row = key -> ServiceRow.of(services.viewOrAbsent(key), outages);
+        Function<ServiceKey, ServiceRow> row =
+                key -> ServiceRow.of(services.viewOrAbsent(key), outages).withAvoided(instances.avoided(key));
         List<ServiceKey> found = listed(namespace, call.caller())
                 .filter(applications
                         .runningAt(listing.search())
@@ -270,7 +271,7 @@ final class BrowseRoutes {
         ServiceView view = services.viewOrAbsent(params.get(ServiceNames.SERVICE));
         ServiceMetadata settings = view.metadata();
         return RecordJson.success(new ServiceDetail(
-                ServiceRow.of(view, outages),
+                ServiceRow.of(view, outages).withAvoided(instances.avoided(view.key())),
                 view.revision(),
                 settings == null ? null : settings.protectThreshold(),
                 view.payload(Selection.ALL).reachProtectionThreshold(),

@@ -11,6 +11,7 @@ import io.registry.server.core.replication.DistroSampler;
 import io.registry.server.core.service.ServiceManager;
 import io.registry.server.diagnostics.CheckResults;
 import io.registry.server.diagnostics.RecentChanges;
+import io.registry.server.diagnostics.SickWatch;
 import io.registry.server.diagnostics.TargetStatus;
 import io.registry.server.feature.Feature;
 import io.registry.server.feature.NodeContext;
@@ -47,6 +48,7 @@ public final class ConsoleFeature implements Feature {
             HttpSubscriptions subscriptions,
             ConfigListeners.Polls polls,
             RecentChanges recent,
+            SickWatch sick,
             CheckResults checks,
             DistroSampler sampler,
             AccessConfig access,
@@ -98,7 +100,7 @@ public final class ConsoleFeature implements Feature {
     public void routes(Routes routes) {
         Core core = node.core();
         ServiceManager services = core.local().services();
-        InstanceRows instances = new InstanceRows(core.local(), core.clientCatalog(), sources.recent());
+        InstanceRows instances = new InstanceRows(core.local(), core.clientCatalog(), sources.recent(), sources.sick());
         Consumers consumers = new Consumers(core, sources.subscriptions(), cluster, reconnects, node.nanos());
         new ConsoleFiles().addTo(routes);
         new BrowseRoutes(core, instances, consumers, node.policy(), sources.dns()).addTo(routes);

@@ -15,10 +15,12 @@ import io.registry.server.core.model.naming.Traffic;
 import io.registry.server.core.query.Paging;
 import io.registry.server.core.service.Selection;
 import io.registry.server.core.service.ServiceManager;
+import io.registry.server.core.service.ServicePayload;
 import io.registry.server.core.service.ServiceView;
 import io.registry.server.core.service.Subset;
 import io.registry.server.core.service.Viewer;
 import io.registry.server.core.service.ZoneFilter;
+import io.registry.server.diagnostics.SickInstance.Diagnosis;
 import io.registry.server.http.Access;
 import io.registry.server.http.Cost;
 import io.registry.server.http.HttpCall;
@@ -73,6 +75,8 @@ final class ExplainRoutes {
         UNHEALTHY(true, "%s is shown as unhealthy, so clients do not choose it."),
         NO_WEIGHT(true, "%s is shown with weight 0, so clients do not choose it."),
         HELD(true, "%s is lost but still shown, because mass-loss protection retains it."),
+        ALL_SICK(true, "%s is sick but shown as healthy, because no other instance serves."),
+        AVOIDED(true, "%s is shown, but consumers avoid it, because their calls go wrong."),
         WARMING(true, "%s is shown with a lower weight, because the traffic rule lets it warm up."),
         SERVING(true, "%s is shown, because it is registered, enabled and healthy.");
 
@@ -112,6 +116,7 @@ final class ExplainRoutes {
     private record Subscription(Consumers.@Nullable Row row, Selection selection, List<String> unreachable) {}
 
     private static final int ELSEWHERE_MAX = 8;
+    private static final int SICK_MAX = 5;
 
     private static final Param<String> IP =
             Param.text("ip", "The address of the instance. By default, the one that comes closest to serving.");
@@ -203,6 +208,7 @@ final class ExplainRoutes {
                 rows.isEmpty()
                         ? name + " has no instance."
                         : name + " has " + callable + " of " + view.size() + " instances to call. " + found.text());
+        text.append(sickOthers(rows, found.instance()));
         if (callable > 0 && found.reason().takesCalls()) {
             return respond(found, true, text.toString(), null, null, null);
         }
@@ -289,6 +295,9 @@ final class ExplainRoutes {
         if (instance != null) {
             text += reason == Reason.DRAINED ? drainedArea(instance, view) : rule(reason, instance, view, selection);
         }
+        if (instance != null) {
+            text += sickness("It", instance);
+        }
         if (instance != null && reason != Reason.DRAINED) {
             text += instances.overrides(service, instance).stream()
                     .map(each -> override(each.getKey(), each.getValue()))
@@ -298,6 +307,27 @@ final class ExplainRoutes {
             text += " It is a copy: the instance is registered on the other side of a mirror.";
         }
         return new Finding(reason, text, instance, subscription);
+    }
+
+    /** Returns the sentence that says why an instance is sick, or nothing. */
+    private static String sickness(String name, InstanceRows.Row row) {
+        Diagnosis sick = row.sick();
+        return sick == null ? "" : " " + name + " is sick: " + sick.inEnglish() + ".";
+    }
+
+    /** Names the sick instances beside the one that is explained. */
+    private static String sickOthers(List<InstanceRows.Row> rows, InstanceRows.@Nullable Row explained) {
+        List<InstanceRows.Row> sick = rows.stream()
+                .filter(row -> row.sick() != null)
+                .filter(row -> explained == null
+                        || row.port() != explained.port()
+                        || !row.ip().equals(explained.ip()))
+                .toList();
+        return sick.stream()
+                        .limit(SICK_MAX)
+                        .map(row -> sickness(Hosts.bracketed(row.ip()) + ":" + row.port(), row))
+                        .collect(Collectors.joining())
+                + (sick.size() > SICK_MAX ? " Further sick instances: " + (sick.size() - SICK_MAX) + "." : "");
     }
 
     private static String override(OverrideTarget target, InstanceOverride set) {
@@ -382,13 +412,19 @@ final class ExplainRoutes {
         }
         InstanceRows.Settings shown = Objects.requireNonNull(row.shown());
         if (!shown.healthy()) {
-            return view.payload(selection).reachProtectionThreshold() ? Reason.PROTECTED : Reason.UNHEALTHY;
+            ServicePayload list = view.payload(selection);
+            if (row.sick() == null || !list.keepsSick()) {
+                return list.reachProtectionThreshold() ? Reason.PROTECTED : Reason.UNHEALTHY;
+            }
         }
         if (shown.weight() == 0) {
             return Reason.NO_WEIGHT;
         }
         if (row.state() == InstanceRows.State.HELD) {
             return Reason.HELD;
+        }
+        if (row.sick() != null) {
+            return shown.healthy() ? Reason.AVOIDED : Reason.ALL_SICK;
         }
         boolean warming = instance != null
                 && !selection.viewer().seesWhole()

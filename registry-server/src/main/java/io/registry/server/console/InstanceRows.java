@@ -12,6 +12,10 @@ import io.registry.server.core.model.naming.OverrideTarget;
 import io.registry.server.core.query.Page;
 import io.registry.server.core.service.ServiceView;
 import io.registry.server.diagnostics.RecentChanges;
+import io.registry.server.diagnostics.SickInstance;
+import io.registry.server.diagnostics.SickInstance.Diagnosis;
+import io.registry.server.diagnostics.SickService;
+import io.registry.server.diagnostics.SickWatch;
 import io.registry.server.http.AddressSearch;
 import io.registry.server.http.ParamGroup;
 import io.registry.server.net.ip.Spellings;
@@ -73,7 +77,12 @@ final class InstanceRows {
         }
     }
 
-    /** {@code override} is the one of scope {@code incarnation}; {@code cause} and {@code atMillis} describe a loss. */
+    /**
+     * {@code override} is the one of scope {@code incarnation}; {@code cause} and {@code atMillis} describe a loss.
+     *
+     * @param sick null unless it is alive and does not work. One that only consumers avoid stays {@code serving}
+     * @param stillListed true if it is sick and consumers still get it, because no other one serves; otherwise null
+     */
     record Row(
             ServiceName service,
             String ip,
@@ -86,7 +95,9 @@ final class InstanceRows {
             @Nullable Patch override,
             @Nullable String cause,
             @Nullable Long atMillis,
-            @Nullable Source source) {
+            @Nullable Source source,
+            @Nullable Diagnosis sick,
+            @Nullable Boolean stillListed) {
         boolean matches(AddressSearch search) {
             return search.isEmpty()
                     || search.match(
@@ -97,6 +108,7 @@ final class InstanceRows {
                             clusterName,
                             state.toString(),
                             Objects.toString(source, ""),
+                            sick == null ? "" : "sick " + sick.cause(),
                             shown == null ? "" : shown.metadata().toString());
         }
     }
@@ -124,7 +136,7 @@ final class InstanceRows {
             "cluster",
             Comparator.comparing(Row::clusterName),
             "state",
-            Comparator.comparing(Row::state),
+            Comparator.comparing(Row::state).thenComparing(row -> row.sick() == null),
             "weight",
             Comparator.comparingDouble(
                     row -> row.shown() == null ? -1 : row.shown().weight()));
@@ -134,11 +146,13 @@ final class InstanceRows {
     private final LocalState local;
     private final ClientCatalog clients;
     private final RecentChanges recent;
+    private final SickWatch sick;
 
-    InstanceRows(LocalState local, ClientCatalog clients, RecentChanges recent) {
+    InstanceRows(LocalState local, ClientCatalog clients, RecentChanges recent, SickWatch sick) {
         this.local = local;
         this.clients = clients;
         this.recent = recent;
+        this.sick = sick;
     }
 
     static Page<Row> page(List<Row> rows, ListQuery listing) {
@@ -265,6 +279,10 @@ final class InstanceRows {
             @Nullable Instance shown,
             RecentChanges.@Nullable Departure departure) {
         String client = departure == null ? null : ClientCatalog.publicId(departure.client());
+        Diagnosis diagnosis = shown == null ? null : diagnosis(service.key(), shown);
+        boolean stillListed = diagnosis != null
+                && state == State.UNHEALTHY
+                && local.services().viewOrAbsent(service.key()).keepsSick();
         return new Row(
                 service,
                 key.ip(),
@@ -279,7 +297,32 @@ final class InstanceRows {
                 override(service.key(), key),
                 departure == null ? null : departure.cause(),
                 departure == null ? null : departure.atMillis(),
-                source(source == null ? shown : source.instance(), departure));
+                source(source == null ? shown : source.instance(), departure),
+                diagnosis,
+                stillListed ? true : null);
+    }
+
+    /** A mark is as new as the view. What consumers avoid is up to a round older. */
+    private @Nullable Diagnosis diagnosis(ServiceKey service, Instance shown) {
+        SickService ofService = sick.current().get(service);
+        SickInstance known = ofService == null ? null : ofService.instances().get(shown.address());
+        if (known == null) {
+            return Diagnosis.of(shown, 0);
+        }
+        Diagnosis marked = Diagnosis.of(shown, known.diagnosis().consumers());
+        boolean avoided =
+                known.diagnosis().source() == SickInstance.Source.CONSUMERS && ServiceView.takesTraffic(shown);
+        return marked == null && avoided ? known.diagnosis() : marked;
+    }
+
+    /** Returns how many serving instances of a service are avoided by consumers. */
+    int avoided(ServiceKey service) {
+        SickService ofService = sick.current().get(service);
+        return ofService == null
+                ? 0
+                : (int) ofService.instances().values().stream()
+                        .filter(each -> each.diagnosis().source() == SickInstance.Source.CONSUMERS)
+                        .count();
     }
 
     private static @Nullable Source source(@Nullable Instance instance, RecentChanges.@Nullable Departure departure) {

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param metadata null if it has none
  * @param outage null unless it has subscribers and no serving instance
  * @param application null unless it is a Dubbo interface whose instances all name the same one
+ * @param avoided those of the serving instances that consumers avoid; null if there are none, and outside the catalog
  */
 record ServiceRow(
         ServiceName service,
@@ -31,7 +32,8 @@ record ServiceRow(
         @Nullable Integer mirrored,
         @Nullable Map<String, String> metadata,
         @Nullable Down outage,
-        @Nullable String application) {
+        @Nullable String application,
+        @Nullable Integer avoided) {
 
     record Down(long sinceMillis, int subscriptions) {}
 
@@ -71,7 +73,8 @@ record ServiceRow(
                 mirrored == 0 ? null : mirrored,
                 settings == null || settings.metadata().isEmpty() ? null : settings.metadata(),
                 outage == null ? null : new Down(outage.sinceMillis(), outage.subscriptions()),
-                applications.size() == 1 ? applications.iterator().next() : null);
+                applications.size() == 1 ? applications.iterator().next() : null,
+                null);
     }
 
     State state() {
@@ -81,11 +84,38 @@ record ServiceRow(
         if (serving == 0) {
             return instances == 0 ? State.EMPTY : State.NONE_SERVING;
         }
-        return serving < instances ? State.PARTLY_SERVING : State.SERVING;
+        return serving < instances || avoided != null ? State.PARTLY_SERVING : State.SERVING;
     }
 
     ServiceRow withoutMetadata() {
         return new ServiceRow(
-                service, ephemeral, instances, serving, unhealthy, disabled, mirrored, null, outage, application);
+                service,
+                ephemeral,
+                instances,
+                serving,
+                unhealthy,
+                disabled,
+                mirrored,
+                null,
+                outage,
+                application,
+                avoided);
+    }
+
+    ServiceRow withAvoided(int count) {
+        return count == 0
+                ? this
+                : new ServiceRow(
+                        service,
+                        ephemeral,
+                        instances,
+                        serving,
+                        unhealthy,
+                        disabled,
+                        mirrored,
+                        metadata,
+                        outage,
+                        application,
+                        count);
     }
 }

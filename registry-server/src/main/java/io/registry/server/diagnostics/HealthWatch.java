@@ -9,6 +9,7 @@ import io.registry.server.core.member.Problem;
 import io.registry.server.core.member.Problem.Severity;
 import io.registry.server.core.member.Reason;
 import io.registry.server.core.model.Dubbo;
+import io.registry.server.core.model.naming.Sickness;
 import io.registry.server.core.service.ServiceManager;
 import io.registry.server.core.service.ServiceView;
 import java.util.LinkedHashMap;
@@ -95,10 +96,11 @@ public final class HealthWatch implements Consumer<RegistryEvent>, ProblemSource
         });
     }
 
-    /** Of several records with one address, only the one that is listed counts. */
+    /** Of several records with one address, only the one that is listed counts. {@link SickWatch} reports the sick. */
     private static void collect(ServiceView view, Map<Id, Long> since, Consumer<Problem> found) {
-        List<Instance> listed =
-                view.instances().stream().filter(each -> !each.healthy()).toList();
+        List<Instance> listed = view.instances().stream()
+                .filter(each -> !each.healthy() && Sickness.of(each) == null)
+                .toList();
         if (listed.isEmpty()) {
             return;
         }

@@ -30,6 +30,9 @@ record Announced(Target target, List<Incident> incidents, int bytesMax) {
 
     private static final int OUTAGES_MAX = 100;
 
+    /** For services with sick instances. In a chat, those of a Dubbo application count as one. */
+    private static final int SICKNESSES_MAX = 20;
+
     Announced {
         // The settings may have changed since they were sent.
         incidents = incidents.stream().filter(each -> wants(target, each)).toList();
@@ -49,7 +52,11 @@ record Announced(Target target, List<Incident> incidents, int bytesMax) {
                 .toList());
         notices.addAll(filled(sightings));
         announced.forEach((key, group) -> {
-            boolean goesOn = group.get(0).isMore() && sightings.recent().anyMatch(other -> isNew(other, known));
+            boolean goesOn = group.get(0).isMore()
+                    && sightings
+                            .recent()
+                            .anyMatch(other ->
+                                    isNew(other, known) && other.keyOfMore().equals(key));
             if (!goesOn && group.stream().noneMatch(sightings::isEnding)) {
                 notices.addAll(ends(group, fresh.getOrDefault(key, List.of()).size(), sightings, serves));
             }
@@ -127,25 +134,24 @@ record Announced(Target target, List<Incident> incidents, int bytesMax) {
         if (groups.isEmpty()) {
             return notices;
         }
-        Set<Incident.Key> outages = incidents.stream()
-                .filter(Incident::ofService)
-                .map(this::groupOf)
-                .collect(Collectors.toCollection(HashSet::new));
+        Set<Incident.Key> outages = groupsOf(Incident::ofService);
+        Set<Incident.Key> sicknesses = groupsOf(Incident::isSickness);
         int bytes = RecordJson.bytes(incidents).length;
         List<Incident> without = new ArrayList<>();
         for (List<Incident.Finding> group : groups) {
             Incident.Key key = groupOf(group.get(0).incident());
+            Set<Incident.Key> alike = group.get(0).incident().isSickness() ? sicknesses : outages;
             List<Incident> kept = new ArrayList<>();
             for (Incident incident : latestFirst(group)) {
-                int room = room(incident, outages);
+                int room = room(incident, alike);
                 int size = room == 0 ? 0 : RecordJson.bytes(incident).length + 1;
                 if (bytes + size > room) {
                     break;
                 }
                 bytes += size;
                 kept.add(incident);
-                if (incident.ofService()) {
-                    outages.add(key);
+                if (incident.namesService()) {
+                    alike.add(key);
                 }
             }
             if (!kept.isEmpty()) {
@@ -153,15 +159,23 @@ record Announced(Target target, List<Incident> incidents, int bytesMax) {
                         .filter(finding -> finding.incident().ofInterface())
                         .count();
                 notices.add(new Notice.Started(group.get(interfaces == 1 ? group.size() - 1 : 0), kept, interfaces));
-            } else if (!outages.contains(key)) {
+            } else if (!alike.contains(key)) {
                 without.add(group.get(0).incident());
             }
         }
-        if (!without.isEmpty() && incidents.stream().noneMatch(Incident::isMore)) {
-            // First, so that a chat learns at once how large the outage is.
-            notices.add(0, more(without));
-        }
+        without.stream()
+                .collect(Collectors.groupingBy(Incident::keyOfMore, LinkedHashMap::new, Collectors.toList()))
+                .forEach((key, further) -> {
+                    if (incidents.stream().noneMatch(each -> each.key().equals(key))) {
+                        // First, so that a chat learns at once how large the outage is.
+                        notices.add(key.names().isEmpty() ? 0 : notices.size(), more(key, further));
+                    }
+                });
         return notices;
+    }
+
+    private Set<Incident.Key> groupsOf(Predicate<Incident> wanted) {
+        return incidents.stream().filter(wanted).map(this::groupOf).collect(Collectors.toCollection(HashSet::new));
     }
 
     /** The latest must be remembered, for {@link #laterThan}. */
@@ -174,31 +188,40 @@ record Announced(Target target, List<Incident> incidents, int bytesMax) {
 
     /**
      * Returns up to which size of the stored form an incident is taken. Services leave a quarter to the cluster's own
-     * problems. The further services of an application leave half, so that they crowd out no other outage.
+     * problems. The further services of an application leave half, so that they crowd out no other outage. Sick
+     * instances leave three quarters.
+     *
+     * @param alike the groups of the incident's kind that are taken
      */
-    private int room(Incident incident, Set<Incident.Key> outages) {
+    private int room(Incident incident, Set<Incident.Key> alike) {
+        if (incident.isSickness()) {
+            return alike.contains(groupOf(incident)) || alike.size() < SICKNESSES_MAX ? bytesMax / 4 : 0;
+        }
         if (!incident.ofService()) {
             return bytesMax;
         }
-        if (outages.contains(groupOf(incident))) {
+        if (alike.contains(groupOf(incident))) {
             return bytesMax / 2;
         }
-        return outages.size() < OUTAGES_MAX ? bytesMax / 4 * 3 : 0;
+        return alike.size() < OUTAGES_MAX ? bytesMax / 4 * 3 : 0;
     }
 
-    private static Notice more(List<Incident> without) {
+    private static Notice more(Incident.Key key, List<Incident> without) {
+        boolean sick = key.names().equals(Incident.MORE_SICK);
         Problem problem = new Problem(
                 Problem.Kind.OTHER,
-                Problem.Severity.CRITICAL,
+                sick ? Problem.Severity.WARNING : Problem.Severity.CRITICAL,
                 "",
-                "There are too many problems to announce each. Further problems, beyond those that are named or counted: "
+                (sick
+                                ? "Further services with sick instances, beyond those that are named: "
+                                : "There are too many problems to announce each. Further problems, beyond those that are named or counted: ")
                         + without.size() + ".",
-                "The console shows all services that are down.",
+                sick ? "The console shows the state of all services." : "The console shows all services that are down.",
                 without.get(0).sinceMillis(),
-                Incident.MORE,
+                sick ? "more-sick" : Incident.MORE,
                 Map.of("count", String.valueOf(without.size())));
         Incident incident = new Incident(
-                Incident.MORE, List.of(), problem.severity().externalName(), problem.sinceMillis(), null, null);
+                Incident.MORE, key.names(), problem.severity().externalName(), problem.sinceMillis(), null, null);
         return new Notice.Started(new Incident.Finding(incident, problem, List.of()), List.of(incident), 0);
     }
 
@@ -223,7 +246,7 @@ record Announced(Target target, List<Incident> incidents, int bytesMax) {
             String[] key = incident.subject().split("@@", 3);
             return key.length == 3 && target.wants(Target.Events.CLUSTER, key[0], key[1], key[2]);
         }
-        return incident.ofService()
+        return incident.namesService()
                 ? target.wants(Target.Events.SERVICES, names.get(0), names.get(1), names.get(2))
                 : incident.isMore() || target.events().contains(Target.Events.CLUSTER);
     }

@@ -55,7 +55,10 @@ record ChatLines(Target target, Words words, Installation installation) {
             Incident incident = ended.incident();
             lines.add(
                     incident.isMore()
-                            ? words.of("ended.more-problems")
+                            ? words.of(
+                                    incident.names().equals(Incident.MORE_SICK)
+                                            ? "ended.more-sick"
+                                            : "ended.more-problems")
                             : dated(incident.ofService() ? endOfOutage(ended) : end(incident), ended.atMillis()));
         } else {
             lines.add(words.of("greeting", value(((Notice.Greeting) notice).target(), NAME_MAX)));
@@ -182,6 +185,9 @@ record ChatLines(Target target, Words words, Installation installation) {
     }
 
     private String end(Incident incident) {
+        if (incident.isSickness()) {
+            return words.of("ended.sick", value(path(incident.service()), PATH_MAX));
+        }
         String subject = value(incident.subject(), PATH_MAX);
         if (incident.is(Problem.Kind.NO_MAJORITY)) {
             return words.of("ended.no-majority", subject);

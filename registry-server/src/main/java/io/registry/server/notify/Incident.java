@@ -24,6 +24,9 @@ record Incident(
     /** The kind of the one incident that stands for all those for which a target has no room. */
     static final String MORE = "more-problems";
 
+    /** The names of the one that does so for sick instances, which must not hide that there are too many outages. */
+    static final List<String> MORE_SICK = List.of(Problem.Kind.SICK.externalName());
+
     /** Equal for all reports of one problem. */
     record Key(String kind, List<String> names) {}
 
@@ -84,6 +87,11 @@ record Incident(
         return kind.equals(MORE);
     }
 
+    /** Returns the key of the incident that stands for this one if there is no room. */
+    Key keyOfMore() {
+        return new Key(MORE, isSickness() ? MORE_SICK : List.of());
+    }
+
     /** A limit is announced when it is nearly full, and again each time that it becomes full. */
     boolean isFullLimit() {
         return is(Problem.Kind.CAPACITY) && severity.equals(Problem.Severity.CRITICAL.externalName());
@@ -93,11 +101,19 @@ record Incident(
         return is(Problem.Kind.SERVICE_DOWN);
     }
 
+    boolean isSickness() {
+        return is(Problem.Kind.SICK);
+    }
+
+    boolean namesService() {
+        return ofService() || isSickness();
+    }
+
     boolean ofInterface() {
         return ofService() && Dubbo.isInterface(service());
     }
 
-    /** Only for an incident {@link #ofService}. */
+    /** Only for an incident that {@link #namesService}. */
     ServiceKey service() {
         return new ServiceKey(names.get(0), names.get(1), names.get(2));
     }

@@ -32,7 +32,10 @@ final class Links {
             if (started.interfaces() > 1) {
                 return "services?namespaceId=" + encoded(incident.service().namespace()) + "&state=down";
             }
-            return incident.ofService() ? service(incident) : incident.isMore() ? "services?state=down" : "now";
+            if (incident.isMore()) {
+                return incident.names().equals(Incident.MORE_SICK) ? "services?namespaceId=" : "services?state=down";
+            }
+            return incident.namesService() ? service(incident) : "now";
         }
         if (notice instanceof Notice.Ended ended) {
             return ended.stillDown() ? service(ended.incident()) : "";

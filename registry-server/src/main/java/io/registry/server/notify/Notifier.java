@@ -8,6 +8,7 @@ import io.registry.server.core.outage.Outages;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.query.Discovery;
 import io.registry.server.diagnostics.ClusterProblems;
+import io.registry.server.diagnostics.SickWatch;
 import io.registry.server.diagnostics.TargetStatus;
 import io.registry.server.feature.Threads;
 import java.nio.file.Path;
@@ -51,6 +52,7 @@ final class Notifier {
             PersistentLog log,
             Discovery discovery,
             Outages outages,
+            SickWatch sick,
             ClusterProblems problems,
             DistroClock clock,
             Path dataDir) {}

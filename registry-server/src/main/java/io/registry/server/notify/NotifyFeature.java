@@ -5,6 +5,7 @@ import io.registry.server.core.command.Readiness;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.member.Problem;
 import io.registry.server.diagnostics.ClusterProblems;
+import io.registry.server.diagnostics.SickWatch;
 import io.registry.server.diagnostics.TargetStatus;
 import io.registry.server.feature.Feature;
 import io.registry.server.feature.NodeContext;
@@ -27,7 +28,12 @@ public final class NotifyFeature implements Feature {
 
     /** {@code cluster} is the name of the cluster. */
     public NotifyFeature(
-            NodeContext node, NotifyConfig config, String cluster, Path dataDir, ClusterProblems problems) {
+            NodeContext node,
+            NotifyConfig config,
+            String cluster,
+            Path dataDir,
+            ClusterProblems problems,
+            SickWatch sick) {
         NamespaceOperator namespaces = node.operators().namespaces();
         this.problemAfter = config.problemAfter();
         this.readiness = node.readiness();
@@ -43,6 +49,7 @@ public final class NotifyFeature implements Feature {
                                 node.log(),
                                 node.discovery(),
                                 node.core().outages(),
+                                sick,
                                 problems,
                                 node.clock(),
                                 dataDir),

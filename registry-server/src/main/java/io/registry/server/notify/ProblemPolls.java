@@ -110,7 +110,7 @@ final class ProblemPolls {
                 .toList();
     }
 
-    /** Takes services from the outages: the list of problems is cut off, which would look like recoveries. */
+    /** Takes services from their sources: the list of problems is cut off, which would look like recoveries. */
     private List<Incident.Finding> findings(List<ClusterProblems.Report> reports) {
         List<Incident.Finding> found = new ArrayList<>();
         reports.stream()
@@ -123,6 +123,11 @@ final class ProblemPolls {
                             OutageProblems.of(outage),
                             outage.service(),
                             applications.of(outage.service(), instances(outage.service())))));
+            // Notices too: they are never sent, but no end is announced while one is there.
+            sources.sick()
+                    .current()
+                    .forEach((service, sick) -> found.add(Incident.Finding.of(
+                            sick.problems().get(0), service, applications.of(service, instances(service)))));
         }
         return found;
     }

@@ -24,8 +24,9 @@ final class Sightings {
     /** Of the problems that have ended, the latest so many keep their time. */
     private static final int ENDS_MAX = 1_000;
 
-    private static final Comparator<Incident> URGENT_FIRST =
-            Comparator.comparing(Incident::ofService).thenComparing(Incident::ofInterface);
+    private static final Comparator<Incident> URGENT_FIRST = Comparator.comparing(Incident::isSickness)
+            .thenComparing(Incident::ofService)
+            .thenComparing(Incident::ofInterface);
 
     /** {@code goneMillis} is the time of the first poll after {@code lastPoll}. */
     private record Sighting(Incident.Finding finding, long count, long lastPoll, long goneMillis) {}
@@ -96,12 +97,16 @@ final class Sightings {
         present = List.of();
     }
 
-    /** Returns the problems of the latest poll: those of the cluster, then services, then Dubbo's interfaces. */
+    /** Returns the problems of the latest poll: those of the cluster, then services, Dubbo's interfaces and sick instances. */
     List<Incident.Finding> present() {
         return present;
     }
 
+    /** In a rolling deployment, one instance after another may be sick. Only one that stays so gives a warning. */
     boolean hasLasted(Incident incident) {
+        if (incident.isSickness() && incident.severity().equals(Problem.Severity.NOTICE.externalName())) {
+            return false;
+        }
         Sighting sighting = recent.get(incident.key());
         boolean mayRestart = incident.is(Problem.Kind.MEMBER_DOWN) || incident.is(Problem.Kind.NOT_SERVING);
         return sighting != null && sighting.count() > pollsNeeded * (mayRestart ? RESTART_FACTOR : 1);

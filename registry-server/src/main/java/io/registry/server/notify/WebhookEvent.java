@@ -54,7 +54,7 @@ record WebhookEvent(String id, String type, long atMillis, Map<String, Object> d
             describe(incident, data);
             data.put(
                     "text",
-                    incident.ofService()
+                    incident.namesService()
                             ? problem.text().replace(problem.subject(), incident.subject())
                             : LargestShare.textOf(problem));
             data.put("advice", problem.advice());
@@ -106,7 +106,7 @@ record WebhookEvent(String id, String type, long atMillis, Map<String, Object> d
         data.put("severity", incident.severity());
         data.put("subject", incident.subject());
         data.put("since", time(incident.sinceMillis()));
-        if (incident.ofService()) {
+        if (incident.namesService()) {
             data.put("namespaceId", incident.names().get(0));
             data.put("groupName", incident.names().get(1));
             data.put("serviceName", incident.names().get(2));

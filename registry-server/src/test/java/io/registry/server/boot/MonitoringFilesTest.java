@@ -4,8 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.unboundid.ldap.sdk.LDAPException;
+import io.registry.api.model.PreservedMetadata;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.Metrics;
+import io.registry.server.testkit.NamingClient;
 import io.registry.server.testkit.Ports;
 import io.registry.server.testkit.Program;
 import io.registry.server.testkit.SharedServer;
@@ -62,7 +64,7 @@ class MonitoringFilesTest {
     /** The last response of the server. */
     private static String scraped = "";
 
-    /** Some metrics exist only with TLS, backups, DNS, notifications, a mirror, a login source or an outage. */
+    /** Some metrics exist only with TLS, backups, DNS, notifications, a mirror, a login source, an outage or a sick instance. */
     @BeforeAll
     static void scrape(TestServer mirrored, @TempDir Path directory) throws IOException, LDAPException {
         TestCertificates.Pair pair = TestCertificates.in(directory).issue("server");
@@ -89,8 +91,23 @@ class MonitoringFilesTest {
                                 + subscriber.getLocalPort());
                 return metrics(server).contains("service_name=\"idle\"} 1");
             });
-            collect(server);
+            try (NamingClient client = NamingClient.on(server.port())) {
+                reportSick(client, "avoided", Map.of());
+                reportSick(client, "unready", Map.of(PreservedMetadata.UNHEALTHY, "db"));
+                Await.until(
+                        "the sick are reported",
+                        Duration.ofSeconds(60),
+                        () -> Metrics.of(server).value("registry_instances_sick") == 2
+                                && metrics(server).contains("service_name=\"unready\""));
+                collect(server);
+            }
         }
+    }
+
+    private static void reportSick(NamingClient client, String service, Map<String, String> metadata) {
+        client.register(service, NamingClient.instance("127.0.0.7", 80, "metadata", metadata));
+        client.send(
+                "AvoidanceRequest", service, "avoided", List.of(Map.of("address", "127.0.0.7:80", "lasting", true)));
     }
 
     private static void collect(TestServer server) throws IOException {

@@ -105,6 +105,50 @@ class AnnouncedTest {
         assertThat(announced.incidents()).isEmpty();
     }
 
+    @Test
+    void sickInstancesAreAnnouncedOnlyAsAWarningAndDoNotEndWhileANoticeRemains() {
+        Incident.Finding brief = Samples.sick("orders", false, null);
+        Incident.Finding lasting = Samples.sick("orders", true, null);
+
+        assertThat(poll(100, brief)).as("a rolling deployment").isEmpty();
+        assertThat(poll(1, lasting)).containsExactly(Samples.started(lasting));
+        sightings.clear();
+        assertThat(poll(20, brief)).as("a leader that has just started").isEmpty();
+        assertThat(poll(7)).containsExactly(Samples.ended(lasting, false));
+    }
+
+    @Test
+    void manySickServicesAreCountedAndHideNeitherOutagesNorTheirCount() {
+        List<Incident.Finding> found = new ArrayList<>();
+        IntStream.range(0, 1_000).forEach(i -> found.add(Samples.sick("s" + i, true, null)));
+        List<Notice> sick = poll(20, found.toArray(Incident.Finding[]::new));
+        assertThat(sick).hasSize(21);
+        assertThat(((Notice.Started) sick.get(20)).finding().problem().text()).endsWith(": 980.");
+
+        IntStream.range(0, 150).forEach(i -> found.add(Samples.outage("d" + i, null)));
+        List<Notice> down = poll(20, found.toArray(Incident.Finding[]::new));
+
+        assertThat(down).hasSize(101);
+        assertThat(((Notice.Started) down.get(0)).finding().problem().text()).endsWith(": 50.");
+        assertThat(poll(7)).hasSize(122);
+    }
+
+    @Test
+    void aChatHearsOnceOfAnInstanceThatIsSickInAllInterfacesOfItsApplication() {
+        announced = new Announced(Samples.target(Format.FEISHU, Language.ZH), List.of(), 64 << 10);
+        ChatLines lines = new ChatLines(announced.target(), new Words(Language.ZH), Samples.installation("prod", ""));
+
+        List<Notice> started = poll(
+                7,
+                IntStream.range(0, 30)
+                        .mapToObj(i -> Samples.sick("providers:com.example.S" + i + "::", true, "shop"))
+                        .toArray(Incident.Finding[]::new));
+
+        assertThat(started).hasSize(1);
+        assertThat(lines.of(started.get(0), 0).get(0)).contains("com.example.S0", "响应过慢", "10.0.0.9:80", "消费者数：3");
+        assertThat(poll(7)).hasSize(1);
+    }
+
     /** Returns what the target is sent during these polls. */
     private List<Notice> poll(int times, Incident.Finding... found) {
         List<Notice> sent = new ArrayList<>();

@@ -7,9 +7,12 @@ import io.registry.server.core.model.config.ConfigVersion;
 import io.registry.server.core.model.naming.Namespace;
 import io.registry.server.core.outage.Outage;
 import io.registry.server.diagnostics.OutageProblems;
+import io.registry.server.diagnostics.SickInstance;
+import io.registry.server.diagnostics.SickService;
 import java.net.URI;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +53,14 @@ final class Samples {
     static ConfigVersion version(long id, String dataId, long atMillis, String message) {
         ConfigKey key = new ConfigKey("public", "G", dataId);
         return new ConfigVersion(id, key, ConfigVersion.Change.UPDATED, ENTRY, "alice", "10.0.0.7", atMillis, message);
+    }
+
+    static Incident.Finding sick(String name, boolean lasting, @Nullable String application) {
+        ServiceKey service = new ServiceKey("public", "G", name);
+        var diagnosis = new SickInstance.Diagnosis(SickInstance.Source.CONSUMERS, "slow", 3);
+        var instances = Map.of("10.0.0.9:80", new SickInstance("10.0.0.9:80", diagnosis, 1, lasting));
+        return Incident.Finding.of(
+                new SickService(service, 4, false, instances).problems().get(0), service, application);
     }
 
     static Incident.Finding outage(String name, @Nullable String application) {

@@ -108,6 +108,7 @@ public record Problem(
         CONFIG_LOST("config-lost"),
         CONFIG_REJECTED("config-rejected"),
         LOSS_HELD("loss-held"),
+        SICK("sick"),
         UNHEALTHY("unhealthy"),
         ZONE_SPILLS("zone-spills"),
         SUBSCRIBER_BEHIND("subscriber-behind"),

@@ -343,6 +343,45 @@ public enum Reason {
                     + " /nacos/v3/admin/ns/hold.",
             "Find out whether they have died, or cannot reach the registry. If they are gone, open the service and"
                     + " let them go."),
+    SICK_BY_OWN_WORD(
+            Kind.SICK,
+            "{count} of {total} instances of {service} report being unhealthy ({why}): {addresses}.",
+            "Read their logs and health endpoints. They get calls again once they report being healthy."),
+    SICK_BY_CHECK(
+            Kind.SICK,
+            "{count} of {total} instances of {service} fail the registry's check ({why}): {addresses}.",
+            "Read their logs, and call the checked path yourself. They get calls again once the check passes."),
+    ALL_SICK_BY_OWN_WORD(
+            Kind.SICK,
+            "{count} of {total} instances of {service} report being unhealthy ({why}): {addresses}."
+                    + " No other one serves, so consumers still get them.",
+            "Look at what they share, such as a database. Until that works, calls to them may fail."),
+    ALL_SICK_BY_CHECK(
+            Kind.SICK,
+            "{count} of {total} instances of {service} fail the registry's check ({why}): {addresses}."
+                    + " No other one serves, so consumers still get them.",
+            "Look at what they share, such as a database. If they work, correct the check's path or port, or the network"
+                    + " from the registry to them."),
+    AVOIDED_STATUS(
+            Kind.SICK,
+            "Consumers avoid {count} of {total} instances of {service}, whose calls end with {why}: {addresses}."
+                    + " Consumers that avoid each: {consumers}.",
+            "Read their logs, and then restart or drain them."),
+    AVOIDED_SLOW(
+            Kind.SICK,
+            "Consumers avoid {count} of {total} instances of {service}, whose calls are slow or hang: {addresses}."
+                    + " Consumers that avoid each: {consumers}.",
+            "Look at their load, their garbage collection and a thread dump, and then restart or drain them."),
+    AVOIDED_UNREACHABLE(
+            Kind.SICK,
+            "Consumers avoid {count} of {total} instances of {service}, whose calls cannot connect: {addresses}."
+                    + " Consumers that avoid each: {consumers}.",
+            "Check that they listen at these addresses, and the network between them and their consumers."),
+    AVOIDED_FAILING(
+            Kind.SICK,
+            "Consumers avoid {count} of {total} instances of {service}, whose calls fail: {addresses}."
+                    + " Consumers that avoid each: {consumers}.",
+            "The consumers' logs name the error. Read the providers' logs too, and then restart or drain them."),
     HEARTBEATS_MISSED(
             Kind.UNHEALTHY,
             "[Unhealthy instances: ]{count} of {total} in {service}: {addresses}.",

@@ -4,6 +4,7 @@ import io.registry.server.cli.shell.Table;
 import io.registry.server.cli.shell.Terminal;
 import io.registry.server.cli.shell.UsageError;
 import io.registry.server.cli.shell.Workers;
+import io.registry.server.diagnostics.SickInstance;
 import io.registry.server.remote.Json;
 import io.registry.server.remote.RemoteException;
 import io.registry.server.remote.RemoteServer;
@@ -11,6 +12,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import tools.jackson.databind.JsonNode;
@@ -60,18 +62,41 @@ public final class InstancesCommand extends ServiceCommand {
         if (watch && !format.isJson()) {
             terminal.print("--- " + terminal.timeOfDay());
         }
+        Table table = new Table()
+                .column("ADDRESS", row -> Address.of(row).toString())
+                .column("CLUSTER", "/clusterName")
+                .column("STATE", InstancesCommand::state)
+                .column("WEIGHT", "/shown/weight");
+        if (rows.stream().anyMatch(row -> row.hasNonNull("sick"))) {
+            table.column("CAUSE", InstancesCommand::cause);
+        }
         format.print(
                 terminal,
                 rows,
-                new Table()
-                        .column("ADDRESS", row -> Address.of(row).toString())
-                        .column("CLUSTER", "/clusterName")
-                        .column("STATE", "/state")
-                        .column("WEIGHT", "/shown/weight")
-                        .column(
-                                "METADATA",
-                                row -> Json.texts(row.at("/shown/metadata")).entrySet().stream()
-                                        .map(Object::toString)
-                                        .collect(Collectors.joining(","))));
+                table.column(
+                        "METADATA",
+                        row -> Json.texts(row.at("/shown/metadata")).entrySet().stream()
+                                .map(Object::toString)
+                                .collect(Collectors.joining(","))));
+    }
+
+    private static String state(JsonNode row) {
+        String state = row.path("state").asString("");
+        return state.equals("serving") && row.hasNonNull("sick") ? "avoided" : state;
+    }
+
+    private static String cause(JsonNode row) {
+        if (!row.hasNonNull("sick")) {
+            return "";
+        }
+        String cause = row.at("/sick/cause").asString("");
+        int consumers = row.at("/sick/consumers").asInt(0);
+        String source = row.at("/sick/source").asString("");
+        String text = Stream.of(SickInstance.Source.values())
+                .filter(known -> known.toString().equals(source))
+                .map(known -> new SickInstance.Diagnosis(known, cause, consumers).inEnglish())
+                .findAny()
+                .orElse(cause);
+        return row.path("stillListed").asBoolean(false) ? text + "; still listed, because no other one serves" : text;
     }
 }
