@@ -332,6 +332,20 @@ public final class DistroProtocol<K, D> {
     }
 
     /**
+     * Writes what the owner has found out about a client. That is no sign of life, so it is as weak as a timeout. The record
+     * keeps its cause, which still explains the client's last write to a node that gets both at once.
+     *
+     * @return false if this node owns no live record of the client, or that is an orphan or has missed its heartbeats
+     */
+    public boolean annotate(ClientId client, D data, Collection<K> changedKeys) {
+        DistroRecord<D> alive = store.find(client);
+        if (alive == null || !isConnected(alive) || alive.cause().isTimeout()) {
+            return false;
+        }
+        return write(client, alive.kind(), versioning.timeout(alive), data, alive.cause(), changedKeys);
+    }
+
+    /**
      * Deregisters a client. An unknown client gets a tombstone too, as a heartbeat client, because its registration may
      * be in flight from another node.
      *

@@ -279,6 +279,10 @@ export default {
   'text.checks-fail': '{count} of {total} in {service}: {addresses}.',
   'advice.checks-fail':
     'Health checks fail, or an operator marked them unhealthy. Check that they are running and that the registry can reach them.',
+  'text.check-unclear':
+    'The health check cannot judge {address} in {service}: {cause}. Such addresses keep their calls, and one member has {count}.',
+  'advice.check-unclear':
+    'Correct the path or the port, let the members reach the address, or exempt the service from the check.',
   'text.subscriber-behind':
     '{subject} does not acknowledge changes of {service}, and may still call instances that have gone. Services affected: {count}.',
   'advice.subscriber-behind': 'Check whether the application hangs, or is short of memory or CPU.',

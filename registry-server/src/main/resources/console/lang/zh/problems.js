@@ -202,6 +202,9 @@ export default {
   'advice.heartbeats-missed': '心跳超时，或客户端注册时即声明不健康。请检查它们是否在运行，且能连通注册中心。',
   'text.checks-fail': '{service} 的 {total} 个实例中有 {count} 个不健康：{addresses}。',
   'advice.checks-fail': '健康检查失败，或被运维人员标记为不健康。请检查它们是否在运行，且注册中心能连通它们。',
+  'text.check-unclear':
+    '健康检查无法判断 {service} 的 {address}：{cause}。这类地址仍会获得调用，一个节点上有 {count} 个。',
+  'advice.check-unclear': '请更正路径或端口，让各节点能连通该地址，或让该服务免于检查。',
   'text.subscriber-behind': '{subject} 未确认 {service} 的变更，可能仍在调用已下线的实例。共涉及 {count} 个服务。',
   'advice.subscriber-behind': '请检查该应用是否卡死，或内存、CPU 不足。',
   'text.list-too-large':

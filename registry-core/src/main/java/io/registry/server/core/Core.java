@@ -6,6 +6,8 @@ import io.registry.distro.message.DistroMessage;
 import io.registry.distro.model.NodeId;
 import io.registry.server.core.client.ClientData;
 import io.registry.server.core.client.ClientManager;
+import io.registry.server.core.command.CheckMarks;
+import io.registry.server.core.command.CheckOperator;
 import io.registry.server.core.command.ClientCatalog;
 import io.registry.server.core.command.ConnectionOperator;
 import io.registry.server.core.command.DrainOperator;
@@ -111,7 +113,9 @@ public record Core(
         services.countAgainst(limits.services(), limits.instances(), limits.instanceBytes());
         PersistentLog log = dependencies.log();
         InstanceAcceptance acceptance = new InstanceAcceptance(local.clock(), limits);
-        EphemeralOperator ephemeral = new EphemeralOperator(distro, services, local.origins(), local.clock(), limits);
+        CheckMarks marks = new CheckMarks(self, loop, distro, local.store());
+        EphemeralOperator ephemeral =
+                new EphemeralOperator(distro, services, local.origins(), local.clock(), limits, marks);
         HeartbeatOperator beats = new HeartbeatOperator(
                 loop, distro, ephemeral, local.heartbeats(), services, local.switches(), acceptance);
         OverrideOperator overrides = new OverrideOperator(services, local.store(), log, local.clock(), limits);
@@ -140,6 +144,8 @@ public record Core(
                 overrides,
                 new DrainOperator(services, catalog, log, local.clock()),
                 new TrafficOperator(local.store(), log),
+                new CheckOperator(local.store(), log),
+                marks,
                 new MassLossOperator(loop, local.protection()),
                 new NamespaceOperator(log, local.store(), services),
                 new SwitchOperator(log, local.switches()),
@@ -161,6 +167,7 @@ public record Core(
                                 new OrphanPolicy(self, distro, local.services(), local.heartbeats()),
                                 operators.router(),
                                 operators.imports(),
+                                marks,
                                 subscriberWait,
                                 replication,
                                 local.readiness()));
@@ -194,7 +201,7 @@ public record Core(
      */
     public void connect(List<Consumer<RegistryEvent>> others) {
         List<Consumer<RegistryEvent>> all =
-                new ArrayList<>(List.of(pushes, watches, configListeners, drainExpiry, outages));
+                new ArrayList<>(List.of(pushes, watches, configListeners, drainExpiry, outages, operators.marks()));
         all.addAll(others);
         local.events().subscribers(all);
         local.loop().afterEachTurn(local.events()::deliver);

@@ -90,7 +90,15 @@ public final class Commands {
                                 row("set", "naming.TrafficCommands$SetRule"),
                                 row("unset", "naming.TrafficCommands$UnsetRule"),
                                 row("set-default", "naming.TrafficCommands$SetDefault"),
-                                row("unset-default", "naming.TrafficCommands$UnsetDefault"))),
+                                row("unset-default", "naming.TrafficCommands$UnsetDefault")),
+                        group(
+                                "check",
+                                "Sets the health checks that take sick ephemeral instances out of traffic.",
+                                row("list", "naming.CheckCommands$ListAll"),
+                                row("set", "naming.CheckCommands$SetCheck"),
+                                row("unset", "naming.CheckCommands$UnsetCheck"),
+                                row("set-default", "naming.CheckCommands$SetDefault"),
+                                row("unset-default", "naming.CheckCommands$UnsetDefault"))),
                 task(
                         "Manage configuration and access",
                         group(

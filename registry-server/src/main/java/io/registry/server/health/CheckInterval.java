@@ -15,6 +15,9 @@ final class CheckInterval {
     private static final Kind TCP = new Kind(1_000, 5_000, 0.75);
     private static final Kind HTTP = new Kind(500, 5_000, 0.85);
 
+    /** An application's health endpoint often queries its database, so it is asked less often. Not from Nacos. */
+    private static final Kind EPHEMERAL = new Kind(2_000, 5_000, 0.5);
+
     /** Minimum delay before the first check. */
     private static final int FIRST_MILLIS = 2_000;
 
@@ -22,7 +25,15 @@ final class CheckInterval {
     private double delayMillis;
 
     CheckInterval(HealthCheck check, RandomGenerator random) {
-        this.kind = check.type() == HealthCheck.Type.HTTP ? HTTP : TCP;
+        this(check.type() == HealthCheck.Type.HTTP ? HTTP : TCP, random);
+    }
+
+    static CheckInterval ofEphemeral(RandomGenerator random) {
+        return new CheckInterval(EPHEMERAL, random);
+    }
+
+    private CheckInterval(Kind kind, RandomGenerator random) {
+        this.kind = kind;
         // The jitter favours short delays but still spreads checks that start together.
         this.delayMillis = FIRST_MILLIS + random.nextInt(1 + random.nextInt(kind.max));
     }

@@ -50,7 +50,7 @@ public final class HealthChecks implements Consumer<RegistryEvent>, CheckResults
     private static final Logger LOG = LoggerFactory.getLogger(HealthChecks.class);
 
     /** Batching window for service changes. */
-    private static final Duration GATHER = Duration.ofMillis(100);
+    static final Duration GATHER = Duration.ofMillis(100);
 
     private static final int FLIP_AFTER = 3;
 
@@ -288,8 +288,12 @@ public final class HealthChecks implements Consumer<RegistryEvent>, CheckResults
         }
     }
 
+    static long timesInARow(Switches switches) {
+        return Math.max(1, switches.number("healthCheckTimes", FLIP_AFTER));
+    }
+
     private void count(Check check, HealthProbe.Result result) {
-        long times = Math.max(1, switches.number("healthCheckTimes", FLIP_AFTER));
+        long times = timesInARow(switches);
         switch (result) {
             case SUCCESS -> {
                 check.failures = 0;

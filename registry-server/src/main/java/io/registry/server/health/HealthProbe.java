@@ -2,6 +2,7 @@ package io.registry.server.health;
 
 import io.registry.server.core.model.naming.HealthCheck;
 import io.registry.server.diagnostics.CheckResults;
+import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -36,8 +37,15 @@ public interface HealthProbe {
      *
      * @param host an IP address or host name
      * @param check of type {@code TCP} or {@code HTTP}
+     * @param timeout for the connection, and again for the response
      */
-    record Target(String host, int port, HealthCheck check) {}
+    record Target(String host, int port, HealthCheck check, Duration timeout) {
+
+        /** With the timeout of Nacos. */
+        public Target(String host, int port, HealthCheck check) {
+            this(host, port, check, Duration.ofMillis(500));
+        }
+    }
 
     /**
      * Checks a target without blocking or throwing. The check is queued if too many are running.

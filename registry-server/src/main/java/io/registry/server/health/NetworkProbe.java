@@ -58,9 +58,6 @@ public final class NetworkProbe implements HealthProbe, DistroTimer {
     /** Enough for 10,000 hosts that all time out after 500 ms, within the longest check interval. */
     static final int SOCKETS_MAX = 1_000;
 
-    /** The connect timeout and the response timeout, as in Nacos. */
-    private static final Duration TIME_MAX = Duration.ofMillis(500);
-
     /** Limit for the status line and for the headers. */
     private static final int ANSWER_BYTES_MAX = 8_192;
 
@@ -147,7 +144,8 @@ public final class NetworkProbe implements HealthProbe, DistroTimer {
         Bootstrap bootstrap = new Bootstrap()
                 .group(loop)
                 .channel(epoll ? EpollSocketChannel.class : NioSocketChannel.class)
-                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) TIME_MAX.toMillis())
+                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int)
+                        target.timeout().toMillis())
                 // A TCP check sends no data, so it can close with a reset. A normal close would leave a socket in
                 // TIME_WAIT for a minute after every check.
                 .option(ChannelOption.SO_LINGER, http ? -1 : 0)
@@ -171,7 +169,7 @@ public final class NetworkProbe implements HealthProbe, DistroTimer {
                             once.complete(new Outcome(Result.FAILURE, Reason.RESPONSE_TIMEOUT));
                             channel.close();
                         },
-                        TIME_MAX.toMillis(),
+                        target.timeout().toMillis(),
                         TimeUnit.MILLISECONDS);
                 channel.closeFuture().addListener(closed -> {
                     late.cancel(false);

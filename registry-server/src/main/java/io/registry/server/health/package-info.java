@@ -1,5 +1,5 @@
 /**
- * Active health checks of persistent instances: schedule, probes, and the networks that probes may reach.
+ * Active health checks of persistent and ephemeral instances: schedule, probes, and the networks that probes may reach.
  */
 @NullMarked
 package io.registry.server.health;

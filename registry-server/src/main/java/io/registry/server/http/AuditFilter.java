@@ -54,6 +54,8 @@ public final class AuditFilter implements CallListener {
             "selector",
             "checkPort",
             "useInstancePort4Check",
+            "type",
+            "path",
             "entry",
             "value",
             "debug",

@@ -3,6 +3,7 @@ package io.registry.server.http;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.api.model.ServiceKey;
+import io.registry.server.core.model.naming.Traffic;
 import org.jspecify.annotations.Nullable;
 
 /** Resolves {@code serviceName} and {@code groupName} to a service. A {@code group@@} prefix takes precedence. */
@@ -21,6 +22,10 @@ public final class ServiceNames {
     private static final String FORM =
             "Param 'serviceName' is illegal, it should be format as 'groupName@@serviceName'";
     private static final String NO_GROUP = "Param 'serviceName' is illegal, groupName can't be empty";
+
+    /** A service, or without one {@link Traffic#defaultOf} a namespace. */
+    public static final ParamGroup<ServiceKey> SERVICE_OR_DEFAULT =
+            ParamGroup.of(ServiceNames::scope, NAME, GROUP, NAMESPACE);
 
     private ServiceNames() {}
 
@@ -83,5 +88,18 @@ public final class ServiceNames {
             return FORM;
         }
         return groupedName.substring(0, separator).isBlank() ? NO_GROUP : null;
+    }
+
+    private static ServiceKey scope(Params params) {
+        String name = params.get(NAME);
+        if (name != null) {
+            return key(params, name);
+        }
+        if (params.has(NAME)) {
+            // A script whose variable is empty must not change the whole namespace.
+            throw NAME.refusal("", "a name, or no such parameter for the default of the namespace");
+        }
+        params.refuse("none without serviceName, because a default covers the namespace", GROUP);
+        return Traffic.defaultOf(params.get(NAMESPACE));
     }
 }

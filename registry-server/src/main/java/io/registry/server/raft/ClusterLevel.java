@@ -91,10 +91,7 @@ final class ClusterLevel {
         return initialize().thenRun(() -> {
             if (committed() < level) {
                 throw Fault.NOT_FINALIZED.error(
-                        ErrorCode.NOT_READY,
-                        "this change needs feature level " + level + ", and the cluster has level " + committed()
-                                + " (expected: a finalized upgrade; upgrade all members, then run"
-                                + " 'registry upgrade finalize')");
+                        ErrorCode.NOT_READY, FeatureLevel.lacking("this change", level, committed()));
             }
         });
     }

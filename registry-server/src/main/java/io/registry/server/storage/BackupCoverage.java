@@ -6,6 +6,7 @@ import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigVersion;
 import io.registry.server.core.model.config.GrayRelease;
+import io.registry.server.core.model.naming.CheckRule;
 import io.registry.server.core.model.naming.Namespace;
 import io.registry.server.core.model.naming.TrafficRule;
 import io.registry.server.core.model.naming.Zone;
@@ -60,6 +61,7 @@ final class BackupCoverage {
                 || value instanceof ConfigEntry
                 || value instanceof Zone
                 || value instanceof TrafficRule
+                || value instanceof CheckRule
                 || value instanceof Account user && !user.name().equals(Account.ADMINISTRATOR);
         return counts ? 1 : 0;
     }

@@ -7,6 +7,7 @@ import io.registry.server.core.model.config.HistoryRules;
 import io.registry.server.core.persistent.AccountCommand;
 import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.ConfigCommand;
+import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentState;
@@ -117,6 +118,8 @@ public final class Restore {
         PersistentState state = steps.currentState();
         PersistentState present = state.portable();
         RestoreComparison comparison = RestoreComparison.of(file, present);
+        // Otherwise the restore would stop half way, at the first record that the previous release cannot read.
+        FeatureLevel.require(state, comparison.featureLevel(), "the backup");
         refuseObstacles(present, comparison.obstacles());
         if (!confirmed && awaited && file.counts().isEmpty()) {
             throw unconfirmed("The backup is empty", List.of("end the wait, and tell the clients that nothing exists"));
@@ -222,6 +225,7 @@ public final class Restore {
                         + ifAny(present.gray().size(), "gray releases")
                         + ifAny(present.drains().size(), "drains")
                         + ifAny(present.traffic().size(), "zones and traffic rules")
+                        + ifAny(present.checks().byScope().size(), "health checks")
                         + ifAny(present.importMarks().size(), "import marks")
                         + "not all of them from this backup (expected: none, as in a new cluster, or only what the"
                         + " backup has too). In the way: " + obstacles);

@@ -34,6 +34,7 @@ final class RestoreComparison {
     private long sharedVersions;
     private @Nullable Account firstAdministrator;
     private boolean hasAdministrator;
+    private int featureLevel;
 
     private RestoreComparison(PersistentState present) {
         this.present = present;
@@ -60,6 +61,7 @@ final class RestoreComparison {
             sharedVersions += saved.covers(present) ? 1 : 0;
             return;
         }
+        saved.commands().forEach(command -> featureLevel = Math.max(featureLevel, command.featureLevel()));
         if (saved.value() instanceof Account user) {
             hasAdministrator |= user.isAdministrator();
             if (isFirstAdministrator(saved)) {
@@ -101,6 +103,11 @@ final class RestoreComparison {
                 .filter(role -> !now.roles().contains(role))
                 .forEach(role -> names.add("role " + role + " of " + saved.name()));
         return names;
+    }
+
+    /** Returns the level that the cluster needs to store all of the backup. */
+    int featureLevel() {
+        return featureLevel;
     }
 
     /** Returns the records of the state that the backup lacks. It overwrites the history and the administrator. */

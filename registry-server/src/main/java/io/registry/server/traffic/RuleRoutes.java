@@ -2,7 +2,6 @@ package io.registry.server.traffic;
 
 import io.registry.api.model.ServiceKey;
 import io.registry.server.core.command.TrafficOperator;
-import io.registry.server.core.model.naming.Traffic;
 import io.registry.server.core.model.naming.TrafficRule;
 import io.registry.server.core.query.Discovery;
 import io.registry.server.core.query.Page;
@@ -28,8 +27,7 @@ import org.jspecify.annotations.Nullable;
 /** {@code /v3/admin/ns/traffic}: the rule of a service, or the default of a namespace. Not in Nacos. */
 final class RuleRoutes {
 
-    private static final ParamGroup<ServiceKey> SCOPE =
-            ParamGroup.of(RuleRoutes::scope, ServiceNames.NAME, ServiceNames.GROUP, ServiceNames.NAMESPACE);
+    private static final ParamGroup<ServiceKey> SCOPE = ServiceNames.SERVICE_OR_DEFAULT;
     private static final Param.Given<Boolean> NEARBY = Param.bool(
                     "nearby", "Show a consumer only its own zone while that is large enough.")
             .orElse(TrafficRule.NONE.nearby());
@@ -118,18 +116,5 @@ final class RuleRoutes {
                 discovery.traffic().rulesOf(params.get(ServiceNames.NAMESPACE)).entrySet());
         return RecordJson.success(
                 PageBody.rows(params.get(PAGING).of(rules), each -> RuleRow.of(each.getKey(), each.getValue())));
-    }
-
-    private static ServiceKey scope(Params params) {
-        String name = params.get(ServiceNames.NAME);
-        if (name != null) {
-            return ServiceNames.key(params, name);
-        }
-        if (params.has(ServiceNames.NAME)) {
-            // A script whose variable is empty must not change the whole namespace.
-            throw ServiceNames.NAME.refusal("", "a name, or no such parameter for the default of the namespace");
-        }
-        params.refuse("none without serviceName, because a default covers the namespace", ServiceNames.GROUP);
-        return Traffic.defaultOf(params.get(ServiceNames.NAMESPACE));
     }
 }

@@ -104,6 +104,7 @@ class ArchitectureTest {
             SERVER + "core.persistent.RecordKind",
             SERVER + "core.persistent.AccountStorage",
             SERVER + "core.persistent.AdminStorage",
+            SERVER + "core.persistent.CheckStorage",
             SERVER + "core.persistent.ConfigStorage",
             SERVER + "core.persistent.NamingStorage",
             SERVER + "core.persistent.TrafficStorage",

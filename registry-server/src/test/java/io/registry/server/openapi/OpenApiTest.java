@@ -100,6 +100,8 @@ class OpenApiTest {
                         "/v3/admin/ns/traffic",
                         "/v3/admin/ns/traffic/list",
                         "/v3/admin/ns/traffic/status",
+                        "/v3/admin/ns/check",
+                        "/v3/admin/ns/check/list",
                         "/v3/admin/ns/hold/list",
                         "/v3/admin/ns/override/list",
                         "/v3/admin/cs/config/list",

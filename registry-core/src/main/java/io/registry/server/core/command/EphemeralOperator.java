@@ -34,13 +34,16 @@ public final class EphemeralOperator {
     private final NodeLimits limits;
     private final HeapAdmission heap;
     private final CopiesOnTheirWay copies;
+    private final CheckMarks marks;
 
     public EphemeralOperator(
             DistroProtocol<ServiceKey, ClientData> distro,
             ServiceManager services,
             Origins origins,
             DistroClock clock,
-            NodeLimits limits) {
+            NodeLimits limits,
+            CheckMarks marks) {
+        this.marks = marks;
         this.distro = distro;
         this.services = services;
         this.origins = origins;
@@ -78,7 +81,7 @@ public final class EphemeralOperator {
             }
             return old != null;
         }
-        Publication now = Publication.of(instances);
+        Publication now = marks.inherit(service, Publication.of(instances));
         if (now.equals(old) && !distro.isOrphan(client)) {
             return false;
         }
@@ -89,7 +92,8 @@ public final class EphemeralOperator {
     }
 
     /** A registration that equals what a timeout wrote is still written, so that mass-loss protection learns of it. */
-    void publishHeartbeatInstance(ClientId client, ServiceKey service, InstanceBytes instance) {
+    void publishHeartbeatInstance(ClientId client, ServiceKey service, InstanceBytes registered) {
+        Publication instance = marks.inherit(service, registered);
         Publication old = data(client).about(service);
         DistroRecord<ClientData> record = distro.record(client);
         boolean timedOut = record != null && record.cause() == Cause.HEARTBEAT_MISSED;
@@ -102,7 +106,8 @@ public final class EphemeralOperator {
     }
 
     /** Registers the instance that the heartbeat of an unknown client carries. */
-    void createByHeartbeat(ClientId client, ServiceKey service, InstanceBytes instance) {
+    void createByHeartbeat(ClientId client, ServiceKey service, InstanceBytes carried) {
+        Publication instance = marks.inherit(service, carried);
         long growth = checkRoom(client, service, null, instance);
         distro.createdByBeat(client, ClientData.EMPTY.with(service, instance), List.of(service));
         copies.written(growth);

@@ -6,6 +6,7 @@ package io.registry.server.core.command;
  * @param connections for gRPC clients
  * @param instances for HTTP callers and persistent instances
  * @param router sends a command about a heartbeat instance to its owner
+ * @param marks for the checks of ephemeral instances
  * @param imports for a mirror
  */
 public record Operators(
@@ -16,6 +17,8 @@ public record Operators(
         OverrideOperator overrides,
         DrainOperator drains,
         TrafficOperator traffic,
+        CheckOperator checks,
+        CheckMarks marks,
         MassLossOperator losses,
         NamespaceOperator namespaces,
         SwitchOperator switches,

@@ -97,6 +97,9 @@ public sealed interface RegistryEvent {
     /** The stored drains, or those in force, changed. */
     record DrainsChanged() implements RegistryEvent {}
 
+    /** The stored checks of ephemeral instances changed. */
+    record ChecksChanged() implements RegistryEvent {}
+
     /** An operator started or replaced a drain through this node. */
     record Drained(Drain drain, Origin origin) implements RegistryEvent {}
 

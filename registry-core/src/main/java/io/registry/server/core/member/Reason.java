@@ -392,6 +392,10 @@ public enum Reason {
             "[Unhealthy instances: ]{count} of {total} in {service}: {addresses}.",
             "Health checks fail, or an operator marked them unhealthy. Check that they are running and that the"
                     + " registry can reach them."),
+    CHECK_UNCLEAR(
+            Kind.UNHEALTHY,
+            "The health check cannot judge {address} in {service}: {cause}. Such addresses keep their calls, and one member has {count}.",
+            "Correct the path or the port, let the members reach the address, or exempt the service from the check."),
     SUBSCRIBER_BEHIND(
             Kind.SUBSCRIBER_BEHIND,
             "{subject} does not acknowledge changes of {service}, and may still call instances that have gone."

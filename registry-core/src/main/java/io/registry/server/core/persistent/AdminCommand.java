@@ -38,7 +38,7 @@ public sealed interface AdminCommand extends PersistentCommand {
         }
     }
 
-    /** Removes a namespace if it exists, with the traffic rules in it. */
+    /** Removes a namespace if it exists, with the traffic rules and checks in it. */
     record RemoveNamespace(String id) implements AdminCommand {
         @Override
         public PersistentChange applyTo(StateEditor editor) {
@@ -50,6 +50,11 @@ public sealed interface AdminCommand extends PersistentCommand {
                     .rulesOf(id)
                     .keySet()
                     .forEach(scope -> editor.setIfChanged(TrafficStorage.RULES, scope, null));
+            editor.state()
+                    .checks()
+                    .of(id)
+                    .keySet()
+                    .forEach(scope -> editor.setIfChanged(CheckStorage.RULES, scope, null));
             return editor.set(AdminStorage.NAMESPACES, id, null);
         }
     }

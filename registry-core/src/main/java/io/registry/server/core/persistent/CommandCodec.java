@@ -30,6 +30,7 @@ public final class CommandCodec {
         for (List<CommandKind> subject : List.of(
                 AccountStorage.COMMANDS,
                 AdminStorage.COMMANDS,
+                CheckStorage.COMMANDS,
                 ConfigStorage.COMMANDS,
                 NamingStorage.COMMANDS,
                 TrafficStorage.COMMANDS)) {

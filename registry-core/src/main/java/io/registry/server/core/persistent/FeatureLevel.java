@@ -1,5 +1,8 @@
 package io.registry.server.core.persistent;
 
+import io.registry.api.error.ErrorCode;
+import io.registry.server.core.model.Fault;
+
 /**
  * Versions of what members can store. A member halts at a command that it does not know, so a command may be proposed
  * only when the cluster has committed its {@linkplain PersistentCommand#featureLevel level}. A new cluster begins at the
@@ -30,6 +33,23 @@ public final class FeatureLevel {
     /** Returns the committed level, or 0 if there is none yet. */
     public static int of(PersistentState state) {
         return Integer.parseInt(state.switches().getOrDefault(ClusterSwitches.FEATURE_LEVEL, "0"));
+    }
+
+    /**
+     * Refuses a change before it is proposed, so that the caller knows that nothing was written.
+     *
+     * @param state a current one; a new cluster that has yet to store its level passes
+     */
+    public static void require(PersistentState state, int needed, String what) {
+        if (isStored(state) && needed > Math.max(BASELINE, of(state))) {
+            throw Fault.NOT_FINALIZED.error(ErrorCode.ILLEGAL_STATE, lacking(what, needed, of(state)));
+        }
+    }
+
+    /** Says that something needs a higher level than the cluster has, and what to do. */
+    public static String lacking(String what, int needed, int committed) {
+        return what + " needs feature level " + needed + ", and the cluster has level " + committed
+                + " (expected: a finalized upgrade; upgrade all members, then run 'registry upgrade finalize')";
     }
 
     /** A member of 2.0.0 could not stop a release with a longer name, or other letters. This goes in 2.2.0. */

@@ -84,7 +84,7 @@ public sealed interface NamingCommand extends PersistentCommand {
     }
 
     /**
-     * Removes a service's metadata, cluster settings, overrides and traffic rule, but not its instances. Listeners receive the change
+     * Removes a service's metadata, cluster settings, overrides, traffic rule and check, but not its instances. Listeners receive the change
      * even if nothing was stored, because members also know services that once had ephemeral instances.
      */
     record RemoveService(ServiceKey service) implements NamingCommand {
@@ -94,6 +94,7 @@ public sealed interface NamingCommand extends PersistentCommand {
             before.clusters().keySet().forEach(name -> editor.setCluster(service, name, null));
             before.overrides().keySet().forEach(target -> editor.setOverride(service, target, null));
             editor.setIfChanged(TrafficStorage.RULES, service, null);
+            editor.setIfChanged(CheckStorage.RULES, service, null);
             if (before.isEmpty()) {
                 editor.absent();
             }

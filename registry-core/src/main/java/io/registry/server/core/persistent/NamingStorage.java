@@ -335,7 +335,7 @@ public final class NamingStorage {
                 fromPairs(config.getMetadataList()));
     }
 
-    private static PersistentProto.HealthCheck toMessage(HealthCheck check) {
+    static PersistentProto.HealthCheck toMessage(HealthCheck check) {
         return PersistentProto.HealthCheck.newBuilder()
                 .setType(CHECK_TYPES.indexOf(check.type()))
                 .setPath(check.path())
@@ -344,7 +344,7 @@ public final class NamingStorage {
                 .build();
     }
 
-    private static HealthCheck fromMessage(PersistentProto.HealthCheck check) {
+    static HealthCheck fromMessage(PersistentProto.HealthCheck check) {
         return new HealthCheck(
                 Messages.constant("kind of check", CHECK_TYPES, check.getType()),
                 check.getPath(),

@@ -10,6 +10,7 @@ import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigTexts;
 import io.registry.server.core.model.config.Deletions;
 import io.registry.server.core.model.config.GrayIndex;
+import io.registry.server.core.model.naming.CheckRules;
 import io.registry.server.core.model.naming.ClusterConfig;
 import io.registry.server.core.model.naming.Drain;
 import io.registry.server.core.model.naming.InstanceOverride;
@@ -44,7 +45,8 @@ public record PersistentState(
         TreePMap<String, ImportMark> importMarks,
         GrayIndex gray,
         Traffic traffic,
-        Deletions deletions) {
+        Deletions deletions,
+        CheckRules checks) {
 
     public static final PersistentState EMPTY = new PersistentState(
             TreePMap.empty(),
@@ -57,7 +59,8 @@ public record PersistentState(
             TreePMap.empty(),
             GrayIndex.EMPTY,
             Traffic.NONE,
-            Deletions.NONE);
+            Deletions.NONE,
+            CheckRules.NONE);
 
     /**
      * The persistent state of one service.
@@ -140,6 +143,7 @@ public record PersistentState(
         GrayIndex gray;
         Traffic traffic;
         Deletions deletions;
+        CheckRules checks;
 
         Builder(PersistentState state) {
             services = state.services;
@@ -153,6 +157,7 @@ public record PersistentState(
             gray = state.gray;
             traffic = state.traffic;
             deletions = state.deletions;
+            checks = state.checks;
         }
 
         PersistentState build() {
@@ -167,7 +172,8 @@ public record PersistentState(
                     importMarks,
                     gray,
                     traffic,
-                    deletions);
+                    deletions,
+                    checks);
         }
     }
 
@@ -193,7 +199,8 @@ public record PersistentState(
                 TrafficStorage.RULES,
                 AccountStorage.REVOKED_JWTS,
                 AccountStorage.VERIFYING_KEYS,
-                ConfigStorage.TOMBSTONES);
+                ConfigStorage.TOMBSTONES,
+                CheckStorage.RULES);
     }
 
     /** Returns all records, in the order of a snapshot. */

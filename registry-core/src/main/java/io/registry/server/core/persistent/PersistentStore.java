@@ -65,12 +65,14 @@ public final class PersistentStore {
     /**
      * Replaces the state with a snapshot. Call on the apply thread or before it starts.
      *
-     * @return one change for each service and configuration entry that differs, and one if drains, zones or rules differ
+     * @return one change for each service and configuration entry that differs, and one if drains, zones, rules or checks differ
      */
     public List<PersistentChange> restore(PersistentState other) {
         PersistentState before = state;
         List<PersistentChange> changes = new ArrayList<>();
-        if (!before.drains().equals(other.drains()) || !before.traffic().equals(other.traffic())) {
+        if (!before.drains().equals(other.drains())
+                || !before.traffic().equals(other.traffic())
+                || !before.checks().equals(other.checks())) {
             changes.add(PersistentChange.ELSEWHERE);
         }
         for (ServiceKey key : before.services().keySet()) {

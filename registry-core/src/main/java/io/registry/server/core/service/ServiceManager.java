@@ -26,6 +26,7 @@ import io.registry.server.core.event.Origin;
 import io.registry.server.core.event.Origins;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.event.Source;
+import io.registry.server.core.model.naming.CheckRules;
 import io.registry.server.core.model.naming.Drain;
 import io.registry.server.core.model.naming.InstanceOverride;
 import io.registry.server.core.model.naming.OverrideTarget;
@@ -105,6 +106,9 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
     private volatile Traffic traffic = Traffic.NONE;
 
     private volatile Zones zones = Zones.NONE;
+
+    /** The stored checks as they were last announced. On the loop. */
+    private CheckRules checks = CheckRules.NONE;
 
     /** Services without visible instances, so that the periodic sweep need not visit all services. On the loop. */
     private final Set<ServiceEntry> withoutInstances = new LinkedHashSet<>();
@@ -568,6 +572,7 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
     /** Applies the result of a persistent command. On the loop. */
     public void changed(PersistentChange change) {
         refreshTraffic();
+        announceChecks();
         ServiceKey key = change.service();
         if (key == null) {
             // The store may be ahead of this change, so a burst of drains is applied at once.
@@ -658,6 +663,15 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
         return targets.stream()
                 .map(stored.overrides()::get)
                 .anyMatch(override -> override != null && override.metadata().containsKey(EurekaMark.IP_KEY));
+    }
+
+    @SuppressWarnings("ReferenceEquality") // every edit makes a new value
+    private void announceChecks() {
+        CheckRules stored = store.state().checks();
+        if (stored != checks) {
+            checks = stored;
+            events.publish(new RegistryEvent.ChecksChanged());
+        }
     }
 
     /** Applies the stored zones and rules. If they have changed, each service that they concern gets one revision. */

@@ -20,6 +20,7 @@ import io.registry.server.core.model.config.GrayRelease;
 import io.registry.server.core.model.config.GrayRule;
 import io.registry.server.core.model.config.HistoryRules;
 import io.registry.server.core.model.config.WriteContext;
+import io.registry.server.core.model.naming.CheckRule;
 import io.registry.server.core.model.naming.ClusterConfig;
 import io.registry.server.core.model.naming.Drain;
 import io.registry.server.core.model.naming.HealthCheck;
@@ -167,6 +168,10 @@ class PersistentFormatTest {
             new TrafficCommand.RemoveZone("west"),
             new TrafficCommand.RemoveTrafficRule(SERVICE));
 
+    private static final List<PersistentCommand> CHECKS = List.of(
+            new CheckCommand.PutCheckRule(Traffic.defaultOf("dev"), CheckRule.http("/ready", 8081)),
+            new CheckCommand.RemoveCheckRule(SERVICE));
+
     private static final PersistentCommand REVOKE_JWTS = new AccountCommand.RevokeJwts("m", 5);
     private static final PersistentCommand ACCEPT_KEY = new AccountCommand.AcceptKey(new VerifyingKey("n", "o", 6, 7));
 
@@ -177,7 +182,7 @@ class PersistentFormatTest {
             CONTEXT);
 
     static Stream<PersistentCommand> samples() {
-        return Stream.of(WRITES, OTHERS, ACCOUNTS, GRAY, TRAFFIC, List.of(REVOKE_JWTS, ACCEPT_KEY, CHANGE_SET))
+        return Stream.of(WRITES, OTHERS, ACCOUNTS, GRAY, TRAFFIC, CHECKS, List.of(REVOKE_JWTS, ACCEPT_KEY, CHANGE_SET))
                 .flatMap(List::stream);
     }
 
@@ -189,7 +194,8 @@ class PersistentFormatTest {
 
     @Test
     void everyCommandKeepsItsLevel() {
-        assertThat(samples()).allMatch(command -> command.featureLevel() == FeatureLevel.BASELINE);
+        assertThat(samples())
+                .allMatch(command -> command.featureLevel() == (CHECKS.contains(command) ? 15 : FeatureLevel.BASELINE));
         assertThat(new ConfigCommand.PublishGray(CONFIG, "x".repeat(65), null, null, null, CONTEXT).featureLevel())
                 .isEqualTo(15);
     }
@@ -209,7 +215,7 @@ class PersistentFormatTest {
     @Test
     void aSnapshotHasEveryRecordOfTheSchemaInItsOrder() throws IOException {
         PersistentStore store = new PersistentStore();
-        Stream.of(GRAY, WRITES, ACCOUNTS, TRAFFIC, List.of(REVOKE_JWTS, ACCEPT_KEY))
+        Stream.of(GRAY, WRITES, ACCOUNTS, TRAFFIC, CHECKS, List.of(REVOKE_JWTS, ACCEPT_KEY))
                 .flatMap(List::stream)
                 .forEach(store::apply);
         store.apply(MARK);

@@ -115,7 +115,8 @@ class OverrideCostTest {
                 empty.importMarks(),
                 GrayIndex.EMPTY,
                 Traffic.NONE,
-                empty.deletions());
+                empty.deletions(),
+                empty.checks());
         core.loop.post(() -> core.store.restore(state).forEach(core.services::changed));
         assertThat(core.shown(ORDERS)).hasSize(instanceCount);
     }

@@ -64,7 +64,7 @@ public final class TrafficCommands {
         }
     }
 
-    private static String scope(JsonNode rule) {
+    static String scope(JsonNode rule) {
         return rule.has("serviceName")
                 ? Json.text(rule, "groupName") + ServiceKey.SEPARATOR + Json.text(rule, "serviceName")
                 : "default of " + Json.text(rule, "namespaceId");

@@ -20,10 +20,14 @@ final class ServiceCases {
     private static final String RULE = "/v3/admin/ns/traffic";
     private static final String RULES = RULE + "/list?namespaceId=$$";
 
+    private static final String OF_EPHEMERAL = "/v3/admin/ns/check";
+    private static final String CHECKS = OF_EPHEMERAL + "/list?namespaceId=$$";
+
     private ServiceCases() {}
 
     static void addTo(Cases cases) {
         services(cases);
+        checks(cases);
         clusters(cases);
         zones(cases);
         rules(cases);
@@ -53,6 +57,12 @@ final class ServiceCases {
                                 .given("PUT", RULE + "?" + SERVICE)
                                 .write(SERVICE)
                                 .removes(RULES, exists))
+                .on(
+                        "implied, with a check",
+                        t -> emptied(t)
+                                .given("PUT", OF_EPHEMERAL + "?type=NONE&" + SERVICE)
+                                .write(SERVICE)
+                                .removes(CHECKS, exists))
                 .on(
                         "implied, with an override",
                         t -> emptied(t)
@@ -111,5 +121,19 @@ final class ServiceCases {
                         t -> t.given("PUT", RULE + "?namespaceId=$$")
                                 .write(SERVICE)
                                 .isDeclined(RULES));
+    }
+
+    private static void checks(Cases cases) {
+        for (String scope : List.of(SERVICE, "namespaceId=$$")) {
+            String check = scope + "&type=HTTP&path=/ready";
+            cases.of("PUT", OF_EPHEMERAL).on(scope, t -> t.write(check).adds(OF_EPHEMERAL + "?" + SERVICE, "/ready"));
+            cases.of("DELETE", OF_EPHEMERAL)
+                    .on(
+                            scope,
+                            t -> t.given("PUT", OF_EPHEMERAL + "?" + check)
+                                    .write(scope)
+                                    .removes(CHECKS, "/ready"))
+                    .on("absent, " + scope, t -> t.write(scope).isDeclined(CHECKS));
+        }
     }
 }

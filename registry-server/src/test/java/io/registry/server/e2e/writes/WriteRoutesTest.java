@@ -46,6 +46,7 @@ class WriteRoutesTest {
             Map.entry("POST /v3/admin/cs/config/read", "it only reads"),
             Map.entry("POST /v3/admin/cs/config/listeners/batch", "it only reads"),
             Map.entry("POST /v3/auth/ldap/test", DRY),
+            Map.entry("POST /v3/admin/ns/check/trial", DRY),
             Map.entry("POST /v3/admin/cs/config/check", DRY),
             Map.entry("POST /v3/admin/cs/config/changes/check", DRY),
             Map.entry("POST /v3/admin/cs/config/syntax", DRY),

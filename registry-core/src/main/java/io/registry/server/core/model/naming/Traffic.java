@@ -26,6 +26,10 @@ public record Traffic(TreePMap<String, Zone> zones, TreePMap<ServiceKey, Traffic
 
     /** Returns the scope whose rule is in force: the given one, or else its namespace's. Null if neither has a rule. */
     public @Nullable ServiceKey scopeInForce(ServiceKey scope) {
+        return scopeAmong(rules, scope);
+    }
+
+    static @Nullable ServiceKey scopeAmong(Map<ServiceKey, ?> rules, ServiceKey scope) {
         if (rules.isEmpty()) {
             return null;
         }
@@ -41,6 +45,10 @@ public record Traffic(TreePMap<String, Zone> zones, TreePMap<ServiceKey, Traffic
 
     /** Returns the rules of a namespace, its default first. */
     public Map<ServiceKey, TrafficRule> rulesOf(String namespace) {
+        return within(rules, namespace);
+    }
+
+    static <R> Map<ServiceKey, R> within(TreePMap<ServiceKey, R> rules, String namespace) {
         return rules.subMap(defaultOf(namespace), defaultOf(namespace + '\0'));
     }
 
