@@ -14,7 +14,7 @@ import {memberName, notice, pager, permission, table} from '../ui.js';
 import {lastServingWarning} from './drains.js';
 import {metadataParam} from './metadata.js';
 
-/** @param {LastCheck} last */
+/** @param {Pick<LastCheck, 'reason' | 'status'>} last */
 export const checkReason = ({reason, status}) => (status ? t('httpStatus', String(status)) : term('check', reason));
 
 /** @param {ClusterSettings} [cluster] The type MYSQL is stored but never run. */

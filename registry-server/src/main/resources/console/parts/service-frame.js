@@ -59,7 +59,7 @@ export function serviceHeading(service, detail, tab) {
     [t('serviceSettings'), to('settings')],
   ];
   // Last, because it appears only once the service has loaded, and must not move a tab under the pointer.
-  if (summary?.ephemeral === false) links.push([t('healthChecks'), to('checks')]);
+  if (summary) links.push([t('healthChecks'), to('checks')]);
   return [
     heading(
       service.serviceName,

@@ -3,6 +3,7 @@
 import {propose} from '../action.js';
 import {nothing} from '../lit.js';
 import {watch} from '../live.js';
+import {checkRulesView} from '../parts/check-rules.js';
 import {checksView} from '../parts/checks.js';
 import {instanceTable, register} from '../parts/instances.js';
 import {overrideTable} from '../parts/overrides.js';
@@ -30,7 +31,8 @@ export function view() {
     if (!tab) return [outageNotice(data.summary) ?? (absent || nothing), instancesView(data)];
     if (tab === 'traffic') return [absent || nothing, trafficView(data.summary.service, !absent)];
     if (absent) return outageNotice(data.summary) ?? absent;
-    return tab === 'checks' ? checksView(data.summary.service) : settingsView(data);
+    if (tab === 'settings') return settingsView(data);
+    return (data.summary.ephemeral ? checkRulesView : checksView)(data.summary.service);
   }
   return [
     serviceHeading(service, detail.data?.revision || detail.data?.summary.outage ? detail.data : undefined, tab),

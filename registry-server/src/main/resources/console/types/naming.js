@@ -22,6 +22,10 @@
  *   metadata: Record<string, string>}} ClusterSettings
  * @typedef {{passed?: boolean, reason: string, status?: number, sinceMillis: number}} LastCheck
  * @typedef {{ip: string, port: number, clusterName: string, healthy: boolean, last?: LastCheck}} Check
+ * @typedef {{namespaceId: string, groupName?: string, serviceName?: string, type: string, path?: string,
+ *   port?: number}} CheckRule
+ * @typedef {{instances: number, probed: {serviceName: string, ip: string, port: number, probedPort: number,
+ *   finding: 'passes' | 'unavailable' | 'fails' | 'unclear', reason: string, status?: number}[]}} CheckTrial
  * @typedef {{application?: string, summary?: ServiceRow, subscriptions: number, guessed: boolean}} GraphNode
  * @typedef {{summary: ServiceRow, ownSubscriptions: number, callers: GraphNode[], callersOmitted: number,
  *   callees: GraphNode[], calleesOmitted: number, calleesHidden: number}} Graph
@@ -44,6 +48,8 @@
  *   'admin/ns/service': {protectThreshold: number, metadata: Record<string, string>,
  *     selector: {type: string, expression?: string}, clusterMap: Record<string, ClusterSettings>},
  *   'admin/ns/checks': {member?: string, instances: Page<Check>},
+ *   'admin/ns/check': {check?: CheckRule},
+ *   'admin/ns/check/list': Page<CheckRule>,
  *   'admin/ns/graph': Graph,
  *   'admin/ns/address': {instances: Page<Instance>, subscriptions: Page<Consumer>},
  *   'admin/ns/hosts': {hosts: {ip: string, instances: number, serving: number, service: Service}[], next?: string},

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.AriaRole;
+import com.sun.net.httpserver.HttpServer;
 import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Http;
 import io.registry.server.testkit.NamingClient;
@@ -13,6 +14,7 @@ import io.registry.server.testkit.Ports;
 import io.registry.server.testkit.SdkConnection;
 import io.registry.server.testkit.TestServer;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
@@ -39,6 +41,41 @@ class NamingScreensIT extends BrowserSuite {
         api = AdminApi.of(server);
         tab = openSharedTab(server, "services?login=true");
         tab.logIn("nacos", Administrator.PASSWORD).sees("Create service");
+    }
+
+    @Test
+    void aCheckOfEphemeralInstancesIsTriedSetAndRemoved() throws IOException {
+        HttpServer provider = HttpServer.create(new InetSocketAddress("127.7.0.2", 0), 0);
+        provider.createContext("/ready", exchange -> {
+            exchange.sendResponseHeaders(503, -1);
+            exchange.close();
+        });
+        provider.start();
+        try {
+            api.register("checked", "127.7.0.2", "");
+            tab.go("service?serviceName=checked")
+                    .click("Health checks")
+                    .sees("only notices")
+                    .click("Set check");
+            field("Port").fill(String.valueOf(provider.getAddress().getPort()));
+            tab.click("Try it first").sees("Not judged: 1").seesRow("127.7.0.2", "404");
+            field("Path").fill("/ready");
+            tab.click("Try it first").sees("Unhealthy: 1").checkAccessibility("en-try-check");
+            api.await("admin/ns/check/list", "path");
+
+            tab.confirm().sees("own check").click("Set default check");
+            select("Type", "TCP connection");
+            tab.confirm().seesRow("All other services", "TCP connection").checkAccessibility("en-check-rules");
+            api.await("admin/ns/check/list", "path", "/ready");
+            tab.inChinese(() -> tab.click("设置检查").click("先试一下").sees("不健康：1").click("取消"));
+
+            tab.click("Remove check").confirm().sees("The default of the namespace public");
+            tab.click("Remove check").confirm().sees("only notices");
+            api.await("admin/ns/check/list", "type");
+        } finally {
+            provider.stop(0);
+            api.remove("checked", "127.7.0.2");
+        }
     }
 
     @Test
