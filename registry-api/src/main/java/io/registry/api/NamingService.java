@@ -445,6 +445,14 @@ public interface NamingService extends AutoCloseable {
     /** Returns this client's status. Does not block, and works after {@link #close}. */
     ClientStatus status();
 
+    /**
+     * Says which servers cannot be reached, and why. Empty while a server is connected, and always over HTTP. Does not
+     * block.
+     */
+    default String connectionFailure() {
+        return "";
+    }
+
     /** Returns this client's metrics. Does not block, and works after {@link #close}. */
     ClientFigures figures();
 

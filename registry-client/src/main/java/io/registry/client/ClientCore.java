@@ -363,6 +363,11 @@ final class ClientCore {
                 standing.refused());
     }
 
+    /** Thread-safe. */
+    String connectionFailure() {
+        return overGrpc() && grpc.server() == null ? grpc.describeOutage() : "";
+    }
+
     /** Returns the counters. Thread-safe. */
     ClientFigures figures() {
         return counters.figures(cache.views().size());

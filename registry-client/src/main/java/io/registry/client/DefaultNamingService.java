@@ -344,6 +344,11 @@ final class DefaultNamingService implements NamingService {
     }
 
     @Override
+    public String connectionFailure() {
+        return calls.isClosed() ? "" : core.connectionFailure();
+    }
+
+    @Override
     public ClientFigures figures() {
         return core.figures();
     }

@@ -2,6 +2,7 @@ package io.registry.api.model;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One instance of a service, with defaults filled in. The constructor does not validate; see {@link
@@ -111,6 +112,18 @@ public record Instance(
         return value == healthy
                 ? this
                 : new Instance(id, ip, port, weight, value, enabled, ephemeral, cluster, metadata, service);
+    }
+
+    /**
+     * Returns a copy that says that it is alive but does not work, and why; null takes that back. Register the copy.
+     * Consumers then see it as unhealthy, unless no other instance serves. Unlike {@link #withHealthy}, this never leaves a
+     * service without instances to call. Nacos ignores it.
+     *
+     * @param reason shown to operators and consumers, so without secrets; cut after {@value
+     *     PreservedMetadata#REASON_LENGTH_MAX} characters
+     */
+    public Instance withSickness(@Nullable String reason) {
+        return PreservedMetadata.withReason(this, PreservedMetadata.UNHEALTHY, reason);
     }
 
     /** Returns a copy with the given id. */

@@ -25,7 +25,7 @@ public interface InstanceSelector {
         return Ready.ALL;
     }
 
-    /** Selects healthy, enabled instances with a positive weight. */
+    /** Selects healthy, enabled instances with a positive weight. If there is none, {@linkplain Instance#withSickness sick} ones count as healthy. */
     static InstanceSelector healthy() {
         return Ready.HEALTHY;
     }
@@ -71,8 +71,8 @@ public interface InstanceSelector {
         HEALTHY {
             @Override
             public List<Instance> select(List<Instance> instances) {
-                return instances.stream()
-                        .filter(instance -> instance.healthy() && instance.enabled() && instance.weight() > 0)
+                return StandIns.ifNoneServes(instances).stream()
+                        .filter(StandIns::serves)
                         .toList();
             }
         }
@@ -82,9 +82,9 @@ public interface InstanceSelector {
     record ByCluster(Set<String> names) implements InstanceSelector {
         @Override
         public List<Instance> select(List<Instance> instances) {
-            return instances.stream()
+            return StandIns.ifNoneServes(instances.stream()
                     .filter(instance -> names.contains(instance.cluster()))
-                    .toList();
+                    .toList());
         }
     }
 

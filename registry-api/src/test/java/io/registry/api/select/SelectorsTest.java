@@ -37,6 +37,26 @@ class SelectorsTest {
     }
 
     @Test
+    void sicknessEmptiesNoSelection() {
+        Instance sick = TWO.withSickness("db");
+        List<Instance> listed = List.of(ONE, sick, TWO.withCluster("c4"));
+
+        assertThat(InstanceSelector.healthy().select(listed)).containsExactly(ONE);
+        assertThat(InstanceSelector.clusters(List.of("c1,c2")).select(listed)).containsExactly(ONE, sick);
+        assertThat(InstanceSelector.clusters(List.of("c2,c4")).select(listed))
+                .containsExactly(sick.withHealthy(true), TWO.withCluster("c4"));
+        assertThat(InstanceSelector.healthy().select(List.of(sick, TWO, THREE)))
+                .containsExactly(sick.withHealthy(true));
+    }
+
+    @Test
+    void aLongReasonIsCutBetweenCharacters() {
+        assertThat(ONE.withSickness("x".repeat(199) + "\uD83D\uDE00").metadata())
+                .containsEntry("preserved.unhealthy", "x".repeat(199));
+        assertThat(ONE.withSickness("db").withSickness(null)).isEqualTo(ONE);
+    }
+
+    @Test
     void selectorsOfEqualArgumentsAreEqual() {
         assertThat(InstanceSelector.clusters(List.of("a", "b")))
                 .isEqualTo(InstanceSelector.clusters(List.of("b", "a")))
