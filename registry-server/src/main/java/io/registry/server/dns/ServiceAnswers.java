@@ -77,7 +77,7 @@ final class ServiceAnswers {
     /** Filters afterwards, as Nacos's clients do: a list of only the healthy would bypass the protection threshold. */
     private InstanceRecords build(Selection selection, @Nullable ZoneFilter zoneFilter) {
         ServicePayload listed = view.payload(selection);
-        Map<InstanceKey, List<Instance>> replicas = servingReplicas(listed.reachProtectionThreshold(), zoneFilter);
+        Map<InstanceKey, List<Instance>> replicas = servingReplicas(listed, zoneFilter);
         List<Instance> callable = listed.snapshot().instances().stream()
                 .map(InstanceBytes::instance)
                 .filter(instance -> instance.healthy() && instance.weight() > 0)
@@ -88,9 +88,9 @@ final class ServiceAnswers {
     }
 
     /** The list has one instance for a host name and port, but each of Eureka's replicas there has its own IP address. */
-    private Map<InstanceKey, List<Instance>> servingReplicas(boolean unhealthyToo, @Nullable ZoneFilter zoneFilter) {
+    private Map<InstanceKey, List<Instance>> servingReplicas(ServicePayload listed, @Nullable ZoneFilter zoneFilter) {
         return view.replicas(replica -> view.shows(replica, zoneFilter)
-                && (replica.healthy() || unhealthyToo)
+                && listed.showsHealthy(replica)
                 && replica.enabled()
                 && replica.weight() > 0);
     }

@@ -4,6 +4,7 @@ import io.registry.api.model.Instance;
 import io.registry.api.model.InstanceKey;
 import io.registry.api.model.ServiceKey;
 import io.registry.server.core.client.MirrorIds;
+import io.registry.server.core.model.naming.Sickness;
 import io.registry.server.core.service.Selection;
 import io.registry.server.core.service.ServiceView;
 import io.registry.server.core.service.Viewer;
@@ -49,11 +50,16 @@ record ListedInstance(
         for (Instance registered : view.ephemeral() ? view.eurekaInstances() : List.<Instance>of()) {
             Instance shown = view.withOverrides(registered);
             Instance twin = others.get(shown.key());
-            if (twin != null && twin.healthy() && !MirrorIds.isCopy(twin) && isOutOfService(twin)) {
-                shown = shown.with(shown.weight(), false, shown.metadata());
+            boolean twinLives = twin != null && Sickness.ignored(twin).healthy();
+            boolean healthy = isHealthy(view, selection, shown);
+            if (twin != null && twinLives && !MirrorIds.isCopy(twin)) {
+                healthy &= isHealthy(view, selection, twin);
+                if (isOutOfService(twin)) {
+                    shown = shown.with(shown.weight(), false, shown.metadata());
+                }
             }
-            listed.add(ofEureka(service, shown, registered.metadata(), isHealthy(view, selection, shown)));
-            if (shown.healthy() || twin == null || !twin.healthy()) {
+            listed.add(ofEureka(service, shown, registered.metadata(), healthy));
+            if (Sickness.ignored(shown).healthy() || !twinLives) {
                 covered.add(shown.key());
             }
         }
@@ -83,9 +89,9 @@ record ListedInstance(
         return new ListedInstance(service, shown.id(), shown, stored, status, Action.ADDED);
     }
 
-    /** Also holds for an unhealthy instance of a service that has reached its protection threshold. */
+    /** Also holds for an unhealthy instance that the list presents as healthy. */
     private static boolean isHealthy(ServiceView view, Selection selection, Instance instance) {
-        return instance.healthy() || view.payload(selection).reachProtectionThreshold();
+        return instance.healthy() || view.payload(selection).showsHealthy(instance);
     }
 
     private static boolean isOutOfService(Instance instance) {

@@ -116,6 +116,16 @@ class AnswersTest {
     }
 
     @Test
+    void theSickAreAnsweredOnlyIfAllAre() {
+        Instance sick = Instance.of(ONE, 80).withSickness("db");
+        dns.publish(ORDERS, sick, Instance.of(TWO, 80));
+        assertThat(dns.addresses("orders")).containsExactly(TWO);
+
+        dns.publish(ORDERS, sick, Instance.of(TWO, 80).withSickness("db"));
+        assertThat(dns.addresses("orders")).containsExactlyInAnyOrder(ONE, TWO);
+    }
+
+    @Test
     void instancesThatAreRetainedAfterAMassLossStayListed() {
         List<ClientId> clients = new ArrayList<>();
         for (int i = 1; i <= 20; i++) {

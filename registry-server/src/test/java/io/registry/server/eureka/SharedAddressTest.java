@@ -353,6 +353,21 @@ class SharedAddressTest {
         }
     }
 
+    @Test
+    void anApplicationThatIsSickOverNacosIsDownForEurekaUnlessItIsTheLast() {
+        eureka.register(replica("a"));
+        core.operators.instances().register(CoreFixture.CALLER, ORDERS, OVER_NACOS.withSickness("db"));
+        assertThat(listed()).containsExactly("a UP");
+
+        Instance other =
+                Instance.builder("other", 80).metadata(OVER_NACOS.metadata()).build();
+        core.operators.instances().register(CoreFixture.CALLER, ORDERS, other);
+        assertThat(listed()).containsExactlyInAnyOrder("a DOWN", "other:orders:80 UP");
+
+        core.operators.instances().register(CoreFixture.CALLER, ORDERS, other.withSickness("db"));
+        assertThat(listed()).containsExactlyInAnyOrder("a UP", "other:orders:80 UP");
+    }
+
     private static ObjectNode replica(String id) {
         return instance("orders", id, "web", 80);
     }

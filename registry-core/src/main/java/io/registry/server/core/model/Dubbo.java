@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Recognizes what Dubbo registers and publishes. Its forms are as narrow as Dubbo allows, but a team's own name can still
  * fit one. Its answers decide what people are shown and warned of, and never who is admitted. For lists, they tell which
- * registrations of an address belong to one framework.
+ * registrations of an address belong to one framework, and which sick instances must be left out.
  *
  * <p>Which entries are generated also decides which versions every member drops, from {@code HistoryRules.LEVEL_12} on. So
  * those answers must never change; other names need new rules.

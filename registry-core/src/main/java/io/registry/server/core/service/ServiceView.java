@@ -504,9 +504,17 @@ public final class ServiceView {
         if (protect) {
             chosen.replaceAll(this::shownHealthy);
         }
+        if (sick > 0 && chosen.stream().anyMatch(each -> takesTraffic(each.instance()) && isDubbo(each))) {
+            // Dubbo calls every listed instance, healthy or not.
+            chosen.removeIf(each -> each.isMarked() && isDubbo(each));
+        }
         boolean onPurpose = chosen.isEmpty() && (state.hasInstances() || state.leftOnPurpose());
         return new ServicePayload(
                 new InstanceSnapshot(revision(), Collections.unmodifiableList(chosen)), protect, keepsSick, onPurpose);
+    }
+
+    private static boolean isDubbo(InstanceBytes listed) {
+        return Dubbo.hasRegistered(listed.instance());
     }
 
     private static boolean onlySickCanServe(List<InstanceBytes> enabled) {

@@ -149,6 +149,18 @@ class SicknessTest extends TrafficFixture {
     }
 
     @Test
+    void dubbosSickInstancesAreLeftOutWhileAnotherOfThemServes() {
+        Map<String, String> dubbo = Map.of("dubbo", "2.0.2");
+        register(A, instance(A, 80).with(1, true, dubbo).withSickness("db"));
+        register(C, instance(C, 80));
+        assertThat(shown(Selection.ALL)).containsExactly(A, C);
+
+        register(B, instance(B, 80).with(1, true, dubbo));
+        assertThat(shown(Selection.ALL)).containsExactly(B, C);
+        assertThat(view().instances()).hasSize(3);
+    }
+
+    @Test
     void aReasonHasItsOwnLimit() {
         register(
                 A,

@@ -5,6 +5,7 @@ import io.registry.api.model.InstanceKey;
 import io.registry.api.model.ServiceKey;
 import io.registry.server.core.client.MirrorIds;
 import io.registry.server.core.model.naming.OverrideTarget;
+import io.registry.server.core.model.naming.Sickness;
 import io.registry.server.core.persistent.ImportMark;
 import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.core.service.Drains;
@@ -221,7 +222,7 @@ final class Differences {
         } else if (Copies.of(view.key(), List.of(original)).isEmpty()) {
             leftOver(key);
         } else if (copy == null) {
-            if (config.exports()) {
+            if (config.exports() && Sickness.of(original) == null) {
                 missing(key, true);
             }
         } else if (!copy.enabled() || (getsTraffic(original) && !getsTraffic(copy))) {
@@ -242,13 +243,19 @@ final class Differences {
     }
 
     private static @Nullable Reason differingValue(Instance original, Instance copy) {
-        if (original.healthy() != copy.healthy()) {
+        // Each side decides for itself whether a sick instance must stand in.
+        boolean sick = Sickness.of(original) != null || Sickness.of(copy) != null;
+        if (!sick && original.healthy() != copy.healthy()) {
             return Reason.HEALTH;
         }
         if (original.weight() != copy.weight()) {
             return Reason.WEIGHT;
         }
-        return original.metadata().equals(copy.metadata()) ? null : Reason.METADATA;
+        return Sickness.unmarked(original)
+                        .metadata()
+                        .equals(Sickness.unmarked(copy).metadata())
+                ? null
+                : Reason.METADATA;
     }
 
     private void missing(InstanceKey key, boolean export) {

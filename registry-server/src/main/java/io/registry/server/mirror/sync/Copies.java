@@ -4,8 +4,12 @@ import io.registry.api.model.Instance;
 import io.registry.api.model.InstanceKey;
 import io.registry.api.model.ServiceKey;
 import io.registry.server.core.client.MirrorIds;
+import io.registry.server.core.model.Dubbo;
+import io.registry.server.core.model.naming.Sickness;
 import io.registry.server.core.service.Framework;
 import io.registry.server.core.service.MirroredKeys;
+import io.registry.server.core.service.Selection;
+import io.registry.server.core.service.ServiceView;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -14,6 +18,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Which instances are copied, and what their copies look like. The rule is the same in both directions. */
 public final class Copies {
@@ -30,6 +36,31 @@ public final class Copies {
                 .map(each -> like(each, MirrorIds.ofCopy(each, service)))
                 .sorted(Comparator.comparing(Instance::key))
                 .toList();
+    }
+
+    /**
+     * Returns the copies of what is registered here. Nacos cannot keep a list from becoming empty, so the copy of a sick
+     * instance is unhealthy only while another one serves in its cluster.
+     */
+    static List<Instance> toExport(ServiceView view) {
+        return of(
+                view.key(),
+                view.instances().stream()
+                        .flatMap(each -> Stream.ofNullable(exported(view, each)))
+                        .toList());
+    }
+
+    /** One that stands in keeps a mark. Otherwise two of our clusters would each yield to the other's, in turns. */
+    private static @Nullable Instance exported(ServiceView view, Instance shown) {
+        Sickness sickness = Sickness.of(shown);
+        if (sickness == null) {
+            return shown;
+        }
+        if (view.payload(Selection.of(shown.cluster())).keepsSick()) {
+            return Sickness.Kind.OWN_WORD.mark(Sickness.ignored(shown), sickness.reason());
+        }
+        // Dubbo would call an unhealthy copy too.
+        return Dubbo.hasRegistered(shown) ? null : Sickness.unmarked(shown);
     }
 
     /**

@@ -84,7 +84,7 @@ final class LocalMember implements Local {
         if (view == null || !exporting) {
             return List.of();
         }
-        List<Instance> copies = Copies.of(service, view.instances());
+        List<Instance> copies = Copies.toExport(view);
         if (doubtful.isEmpty()) {
             return copies;
         }

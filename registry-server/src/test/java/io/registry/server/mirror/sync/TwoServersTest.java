@@ -94,6 +94,35 @@ class TwoServersTest {
     }
 
     @Test
+    void theCopyOfASickInstanceIsCalledOnlyIfNoOtherServes() {
+        Instance first = Instance.of("10.0.1.1", 80);
+        Instance second = Instance.of("10.0.1.2", 80);
+        try (NamingService ours = client(here, "public")) {
+            ours.batchRegisterInstance(service, GROUP, List.of(first.withSickness("db"), second));
+            await(there, "public", service, "copy of 10.0.1.1", "copy of 10.0.1.2");
+            awaitHealthyThere("10.0.1.2");
+
+            ours.registerInstance(service, GROUP, second.withSickness("db"));
+            awaitHealthyThere("10.0.1.1", "10.0.1.2");
+
+            ours.registerInstance(service, GROUP, first);
+            awaitHealthyThere("10.0.1.1");
+        }
+    }
+
+    private void awaitHealthyThere(String... ips) {
+        Await.until(
+                List.of(ips) + " are healthy there",
+                Duration.ofSeconds(60),
+                () -> instances(there, "public", service).stream()
+                        .filter(Instance::healthy)
+                        .map(Instance::ip)
+                        .sorted()
+                        .toList()
+                        .equals(List.of(ips)));
+    }
+
+    @Test
     void twoFrameworksAtOneAddressShowOnBothSidesWhereverEachRegisters() {
         Instance spring =
                 Instance.builder("10.0.1.1", 80).metadata("version", "v2").build();
