@@ -28,8 +28,9 @@ public class Boot3HealthAutoConfiguration {
             ObjectProvider<NamingService> naming,
             ObjectProvider<HealthProperties> settings,
             ObjectProvider<ServiceNames> services,
-            ObjectProvider<ImportStatus> imports) {
+            ObjectProvider<ImportStatus> imports,
+            ObjectProvider<Registration> registration) {
         return new Boot3HealthIndicator(
-                () -> new HealthCheck(naming.getObject(), settings.getObject(), services, imports));
+                () -> new HealthCheck(naming.getObject(), settings.getObject(), services, imports, registration));
     }
 }

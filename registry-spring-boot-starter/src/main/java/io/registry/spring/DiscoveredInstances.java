@@ -3,6 +3,7 @@ package io.registry.spring;
 import io.registry.api.NamingService;
 import io.registry.api.error.RegistryException;
 import io.registry.api.model.Instance;
+import io.registry.api.select.InstanceSelector;
 import io.registry.api.select.Outliers;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -94,9 +95,7 @@ final class DiscoveredInstances {
     }
 
     private List<ServiceInstance> convert(String service, List<Instance> all) {
-        List<Instance> usable = webPorts.among(service, all).stream()
-                .filter(instance -> instance.healthy() && instance.enabled() && instance.weight() > 0)
-                .toList();
+        List<Instance> usable = InstanceSelector.healthy().select(webPorts.among(service, all));
         boolean whole = usable.stream().allMatch(instance -> instance.weight() == Math.rint(instance.weight()));
         return usable.stream()
                 .map(instance -> toServiceInstance(service, instance, whole ? 1 : FRACTIONS))

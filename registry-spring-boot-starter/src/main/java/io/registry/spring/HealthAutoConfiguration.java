@@ -26,7 +26,8 @@ public class HealthAutoConfiguration {
             NamingService naming,
             HealthProperties settings,
             ObjectProvider<ServiceNames> services,
-            ObjectProvider<ImportStatus> imports) {
-        return new RegistryHealthIndicator(new HealthCheck(naming, settings, services, imports));
+            ObjectProvider<ImportStatus> imports,
+            ObjectProvider<Registration> registration) {
+        return new RegistryHealthIndicator(new HealthCheck(naming, settings, services, imports, registration));
     }
 }

@@ -5,6 +5,7 @@ import io.registry.api.NamingService;
 import io.registry.spring.internal.config.ImportStatus;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.springframework.beans.factory.ObjectProvider;
 
@@ -21,12 +22,15 @@ final class HealthCheck {
     private final HealthProperties settings;
     private final ObjectProvider<ServiceNames> services;
     private final ObjectProvider<ImportStatus> imports;
+    private final ObjectProvider<Registration> registration;
 
     HealthCheck(
             NamingService naming,
             HealthProperties settings,
             ObjectProvider<ServiceNames> services,
-            ObjectProvider<ImportStatus> imports) {
+            ObjectProvider<ImportStatus> imports,
+            ObjectProvider<Registration> registration) {
+        this.registration = registration;
         this.imports = imports;
         this.naming = naming;
         this.settings = settings;
@@ -50,6 +54,19 @@ final class HealthCheck {
             details.put("refused", refused);
         }
         imports.ifAvailable(entries -> details.putAll(entries.details()));
+        Registration own = registration.getIfAvailable();
+        String unregistered = own == null ? null : own.whyNeverRegistered(status);
+        boolean failsStartup = unregistered != null && settings.requireRegistration();
+        // A mock answers null.
+        String outage = Objects.requireNonNullElse(naming.connectionFailure(), "");
+        if (!outage.isEmpty()) {
+            details.put("cause", outage);
+        } else if (unregistered != null && (failsStartup || !status.healthy())) {
+            details.put("cause", unregistered);
+        }
+        if (failsStartup) {
+            return new Result("DOWN", details);
+        }
         if (!status.healthy() || listing != null) {
             return new Result(settings.failureStatus(), details);
         }

@@ -8,9 +8,13 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *
  * @param failureStatus Status while the registry is unreachable, or has not accepted all requests. DEGRADED leaves the
  *     application's overall health alone; DOWN makes it answer 503.
+ * @param requireRegistration Whether the status is DOWN until the application has first been registered. Also defines the
+ *     health group startup, for a startup probe.
  */
 @ConfigurationProperties("registry.health")
-record HealthProperties(@DefaultValue("DEGRADED") String failureStatus) {
+record HealthProperties(
+        @DefaultValue("DEGRADED") String failureStatus,
+        @DefaultValue("false") boolean requireRegistration) {
 
     HealthProperties {
         if (!failureStatus.matches("[A-Z][A-Z_]*")) {

@@ -1,5 +1,6 @@
 package io.registry.spring;
 
+import io.registry.api.ClientStatus;
 import io.registry.api.NamingService;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
@@ -7,9 +8,12 @@ import io.registry.api.model.Departure;
 import io.registry.api.model.Instance;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
+import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,6 +25,7 @@ import org.springframework.context.SmartLifecycle;
 /**
  * Registers the application after its web server starts, and deregisters it before the web server stops, so that
  * consumers never call a closed port. With {@code follow-readiness}, it is registered only while it is also ready.
+ * Once it has been ready, it registers as sick whenever a {@link ReadinessWatch} says so.
  *
  * <p>It uses the default {@link SmartLifecycle} phase: last to start, first to stop.
  *
@@ -36,7 +41,8 @@ public final class Registration
 
     private final NamingService naming;
     private final RegistrationProperties settings;
-    private final boolean followReadiness;
+    private final ReadinessProperties readinessSettings;
+    private final Supplier<ReadinessLooks.@Nullable Group> readinessGroup;
     private final WebServers webServers;
     private final Consumer<Map<String, String>> customizer;
     private final String service;
@@ -53,6 +59,18 @@ public final class Registration
     private volatile ReadinessState readiness = ReadinessState.REFUSING_TRAFFIC;
     private boolean wasReady;
 
+    /** Runs from when the application is started and has been ready, to the next stop. */
+    private @Nullable ReadinessWatch watch;
+
+    /** What the registration says is failing, or null. */
+    private @Nullable String sickness;
+
+    /** Whether a server has ever been seen to accept the registration. */
+    private volatile boolean accepted;
+
+    /** Why the first registration went into the background; null before it, and empty if it did not. */
+    private volatile @Nullable String firstFailure;
+
     /**
      * Creates the registration.
      *
@@ -62,7 +80,8 @@ public final class Registration
     Registration(
             NamingService naming,
             RegistrationProperties settings,
-            boolean followReadiness,
+            ReadinessProperties readinessSettings,
+            Supplier<ReadinessLooks.@Nullable Group> readinessGroup,
             WebServers webServers,
             Consumer<Map<String, String>> customizer,
             String service,
@@ -70,7 +89,8 @@ public final class Registration
             String servers) {
         this.naming = naming;
         this.settings = settings;
-        this.followReadiness = followReadiness;
+        this.readinessSettings = readinessSettings;
+        this.readinessGroup = readinessGroup;
         this.webServers = webServers;
         this.customizer = customizer;
         this.service = service;
@@ -89,7 +109,28 @@ public final class Registration
 
     /** Returns whether the application is kept out of the registry because it is not ready. */
     boolean awaitsReadiness() {
-        return followReadiness && readiness != ReadinessState.ACCEPTING_TRAFFIC;
+        return readinessSettings.followReadiness() && readiness != ReadinessState.ACCEPTING_TRAFFIC;
+    }
+
+    /** Returns why the application has never been registered, or null if it has. Does not block. */
+    @Nullable
+    String whyNeverRegistered(ClientStatus status) {
+        String failure = firstFailure;
+        if (failure != null && status.registrations() > 0 && status.registered() == status.registrations()) {
+            accepted = true;
+        }
+        if (accepted) {
+            return null;
+        }
+        if (own == null) {
+            return "the application has not started, or has no web server and no registry.registration.port";
+        }
+        if (failure == null) {
+            return "the application is not ready, and registry.registration.follow-readiness is set";
+        }
+        return status.refused().isEmpty()
+                ? failure
+                : String.join("; ", new TreeSet<>(status.refused().values()));
     }
 
     @Override
@@ -130,6 +171,59 @@ public final class Registration
             join(instance);
         }
         own = instance;
+        watchIfDue();
+    }
+
+    private void watchIfDue() {
+        if (readinessSettings.reportHealth() && wasReady && own != null && watch == null) {
+            watch = new ReadinessWatch(new Watched(), readinessGroup);
+            watch.start();
+        }
+    }
+
+    private final class Watched implements ReadinessWatch.Application {
+
+        @Override
+        public boolean refusesTraffic() {
+            return readiness != ReadinessState.ACCEPTING_TRAFFIC;
+        }
+
+        @Override
+        public boolean isWithdrawn() {
+            return awaitsReadiness();
+        }
+
+        @Override
+        public void report(ReadinessWatch from, @Nullable String failing) {
+            exclusively(() -> {
+                Instance instance = own;
+                if (!from.equals(watch) || instance == null || Objects.equals(failing, sickness)) {
+                    return;
+                }
+                sickness = failing;
+                if (failing == null) {
+                    log.info("ready again, listed as healthy: service={}", service);
+                } else {
+                    log.warn("not ready, listed as unhealthy: service={} failing={}", service, failing);
+                }
+                if (!awaitsReadiness()) {
+                    registerInBackground(instance);
+                }
+            });
+        }
+    }
+
+    /** After a timeout, the client retries even a rejected registration, and reports it in its status. */
+    private void registerInBackground(Instance instance) {
+        Stages.logRejection(
+                "registration",
+                service,
+                AsyncCalls.register(naming, service, group, withSickness(instance), Duration.ZERO));
+    }
+
+    /** Leaves a sickness alone that the application has put into its metadata. */
+    private Instance withSickness(Instance instance) {
+        return sickness == null ? instance : instance.withSickness(sickness);
     }
 
     private void refusePlaceholders() {
@@ -143,11 +237,14 @@ public final class Registration
     private void join(Instance instance) {
         try {
             register(instance);
+            accepted = true;
+            firstFailure = "";
             log.info("registered: service={} group={} address={}", service, group, instance.address());
         } catch (RegistryException e) {
             if (!e.isRetryable()) {
                 throw e;
             }
+            firstFailure = String.valueOf(e.getMessage());
             log.warn(
                     "not registered yet, retrying in the background: service={} group={} address={} cause={}",
                     service,
@@ -171,6 +268,7 @@ public final class Registration
             if (instance != null && waited != awaitsReadiness()) {
                 follow(instance);
             }
+            watchIfDue();
         });
     }
 
@@ -189,9 +287,7 @@ public final class Registration
             join(instance);
         } else {
             log.info("ready again, registering: service={}", service);
-            // After a timeout, the client retries even a rejected registration, and reports it in its status.
-            Stages.logRejection(
-                    "registration", service, AsyncCalls.register(naming, service, group, instance, Duration.ZERO));
+            registerInBackground(instance);
         }
     }
 
@@ -252,7 +348,8 @@ public final class Registration
             }
             Instance after = before.with(before.weight(), enabled, before.metadata());
             if (!awaitsReadiness()) {
-                Stages.awaitUnlessRetried("status change", AsyncCalls.register(naming, service, group, after));
+                Stages.awaitUnlessRetried(
+                        "status change", AsyncCalls.register(naming, service, group, withSickness(after)));
             }
             own = after;
         });
@@ -266,6 +363,11 @@ public final class Registration
     private void leave() {
         Instance leaving = own;
         own = null;
+        if (watch != null) {
+            watch.stop();
+            watch = null;
+            sickness = null;
+        }
         if (leaving == null || joinedNanos == null) {
             return;
         }

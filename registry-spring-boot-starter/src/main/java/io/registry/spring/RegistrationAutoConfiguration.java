@@ -1,6 +1,7 @@
 package io.registry.spring;
 
 import io.registry.api.NamingService;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -8,6 +9,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.ImportRuntimeHints;
 import org.springframework.core.env.Environment;
 
 /** Registers the application, with the port of its web server if it has one. */
@@ -21,6 +23,7 @@ import org.springframework.core.env.Environment;
         },
         matchIfMissing = true)
 @EnableConfigurationProperties({RegistrationProperties.class, ReadinessProperties.class})
+@ImportRuntimeHints(ReadinessGroup.Hints.class)
 public class RegistrationAutoConfiguration {
 
     @Bean
@@ -31,11 +34,13 @@ public class RegistrationAutoConfiguration {
             RegistryClientProperties client,
             ClientSettings clientSettings,
             ObjectProvider<InstanceMetadataCustomizer> customizers,
-            Environment environment) {
+            Environment environment,
+            BeanFactory beans) {
         return new Registration(
                 naming,
                 settings,
-                readiness.followReadiness(),
+                readiness,
+                () -> ReadinessGroup.find(beans),
                 new WebServers(environment),
                 metadata -> {
                     // Here too, so that the beans show what is registered.

@@ -9,7 +9,7 @@ import org.springframework.core.env.MapPropertySource;
 import org.springframework.util.ClassUtils;
 
 /**
- * Sets Spring Cloud defaults that suit this client. The application's own settings take precedence.
+ * Sets defaults of Spring Cloud and the actuator that suit this client. The application's own settings take precedence.
  *
  * <p>{@code DiscoveryLocatorProperties} is never refreshable, because Gateway 5.0.3 would drop the predicates of
  * discovery routes on {@code /actuator/refresh}.
@@ -21,6 +21,9 @@ public final class SpringCloudDefaults implements ApplicationContextInitializer<
 
     /** The gateway enables this filter if it finds any gRPC classes, then fails to start without grpc-netty. */
     private static final String GATEWAY_GRPC = "spring.cloud.gateway.server.webflux.filter.json-to-grpc.enabled";
+
+    /** A probe of the whole health would also wait for the database, and one of liveness would restart in an outage. */
+    private static final String STARTUP_GROUP = "management.endpoint.health.group.startup.include";
 
     private static final String NEVER_REFRESHABLE = "spring.cloud.refresh.never-refreshable";
     /** Spring Cloud's own default for that. */
@@ -37,6 +40,9 @@ public final class SpringCloudDefaults implements ApplicationContextInitializer<
         Map<String, Object> defaults = new LinkedHashMap<>();
         if (environment.getProperty("registry.client.enabled", Boolean.class, true)) {
             defaults.put(LOAD_BALANCER_CACHE, false);
+            if (environment.getProperty("registry.health.require-registration", Boolean.class, false)) {
+                defaults.put(STARTUP_GROUP, "registry");
+            }
         }
         if (!ClassUtils.isPresent("io.grpc.netty.NettyChannelBuilder", context.getClassLoader())) {
             defaults.put(GATEWAY_GRPC, false);

@@ -50,6 +50,7 @@ class AheadOfTimeIT {
                         BuiltApplication.class.getName(),
                         imports,
                         "--spring.application.name=built",
+                        Database.IN_GROUP,
                         "--server.port=0",
                         "--server.address=127.0.0.1",
                         "--registry.client.cache.directory=" + directory.resolve("cache"),
@@ -65,6 +66,7 @@ class AheadOfTimeIT {
                     assertThat(Applications.get(port, "/word")).isEqualTo("200 hello");
                     WeighedService.Check.assertOnlyTheHeavyInstanceIsChosen(naming, port);
                     WeighedService.Check.assertADeadInstanceFailsNoCallAndIsAvoided(naming, port);
+                    Database.Check.assertTheInstanceFollowsIt(naming, "built", port);
 
                     editor.publishConfig("built.yaml", "", "greeting.word: welcome", "yaml");
                     await("refreshed", () -> Applications.get(port, "/word").equals("200 welcome"));

@@ -11,7 +11,7 @@ import org.springframework.web.bind.annotation.RestController;
 /** The application of {@link AheadOfTimeIT}. Spring finds no generated code for a nested main class. */
 @RestController
 @EnableAutoConfiguration
-@Import(WeighedService.class)
+@Import({WeighedService.class, Database.Switch.class})
 @EnableConfigurationProperties(BuiltApplication.Greeting.class)
 class BuiltApplication {
 

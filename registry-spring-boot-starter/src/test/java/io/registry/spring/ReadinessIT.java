@@ -10,6 +10,7 @@ import static org.springframework.boot.availability.ReadinessState.REFUSING_TRAF
 import io.registry.api.NamingService;
 import io.registry.api.model.Instance;
 import java.time.Duration;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -103,6 +104,31 @@ class ReadinessIT {
 
             registry.setStatus(own, "UP");
             awaitListed(context, true);
+        }
+    }
+
+    @Test
+    void withoutTheActuatorItFollowsTheStateButOnlyOnceItHasBeenReady() {
+        Set<Thread> before = Thread.getAllStackTraces().keySet();
+        Runner unwatched = loading -> assertThat(Thread.getAllStackTraces().keySet())
+                .noneMatch(thread -> thread.getName().startsWith("registry-readiness") && !before.contains(thread));
+        try (ConfigurableApplicationContext context = start(unwatched)) {
+            NamingService naming = context.getBean(NamingService.class);
+            naming.registerInstance(service, "127.0.0.1", 1);
+
+            publish(context, REFUSING_TRAFFIC);
+            Applications.await(
+                    "sick", () -> naming.selectInstances(service, false).size() == 1);
+
+            context.stop();
+            publish(context, ACCEPTING_TRAFFIC);
+            context.start();
+            Applications.await(
+                    "well", () -> naming.selectInstances(service, true).size() == 2);
+
+            publish(context, REFUSING_TRAFFIC);
+            Applications.await(
+                    "sick again", () -> naming.selectInstances(service, false).size() == 1);
         }
     }
 

@@ -34,7 +34,10 @@ class SpringVersionsIT {
 
         public static void main(String[] arguments) {
             SpringApplication.run(
-                    new Class<?>[] {Applications.Application.class, Words.class, WeighedService.class}, arguments);
+                    new Class<?>[] {
+                        Applications.Application.class, Words.class, WeighedService.class, Database.Switch.class
+                    },
+                    arguments);
         }
     }
 
@@ -103,6 +106,7 @@ class SpringVersionsIT {
                 classPath,
                 Main.class.getName(),
                 setting,
+                Database.IN_GROUP,
                 "--server.port=0",
                 "--management.endpoint.health.show-details=always",
                 "--management.endpoints.web.exposure.include=health,serviceregistry,env",
@@ -145,6 +149,7 @@ class SpringVersionsIT {
             assertThat(Applications.get(port, "/words")).isEqualTo("200 old none");
             WeighedService.Check.assertOnlyTheHeavyInstanceIsChosen(naming, port);
             WeighedService.Check.assertADeadInstanceFailsNoCallAndIsAvoided(naming, port);
+            Database.Check.assertTheInstanceFollowsIt(naming, "older", port);
             String secret = new EncryptorFactory().create("key").encrypt("new");
             editor.publishConfig("nested.properties", "", "scoped.text={cipher}" + secret, "properties");
             editor.publishConfig(
