@@ -43,8 +43,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class EphemeralChecks implements Consumer<Owned> {
 
-    /** Less than a tenth of a core's work. */
-    private static final int CHECKS_PER_SECOND_MAX = 500;
+    /** Less than a tenth of a core: an HTTP probe was measured at up to 0.35 ms before the JVM was warm. */
+    private static final int CHECKS_PER_SECOND_MAX = 250;
 
     /** The delay of a probe that may change the verdict. */
     private static final Duration SOON = Duration.ofSeconds(1);
