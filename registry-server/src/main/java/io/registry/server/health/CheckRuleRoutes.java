@@ -5,7 +5,6 @@ import io.registry.server.core.command.CheckOperator;
 import io.registry.server.core.model.naming.CheckRule;
 import io.registry.server.core.model.naming.CheckRules;
 import io.registry.server.core.model.naming.HealthCheck;
-import io.registry.server.core.model.naming.HealthCheck.Type;
 import io.registry.server.core.model.naming.Traffic;
 import io.registry.server.core.persistent.PersistentStore;
 import io.registry.server.core.query.Page;
@@ -33,11 +32,11 @@ import org.jspecify.annotations.Nullable;
 final class CheckRuleRoutes {
 
     private static final ParamGroup<ServiceKey> SCOPE = ServiceNames.SERVICE_OR_DEFAULT;
-    private static final Param.Given<Type> TYPE = Param.choice(
+    private static final Param.Given<HealthCheck.Type> TYPE = Param.choice(
                     "type",
                     "NONE exempts a service from the default.",
-                    List.of(Type.HTTP, Type.TCP, Type.NONE),
-                    Type::name)
+                    List.of(HealthCheck.Type.HTTP, HealthCheck.Type.TCP, HealthCheck.Type.NONE),
+                    HealthCheck.Type::name)
             .required();
     private static final Param<String> PATH = Param.text(
                     "path", "What an HTTP check requests, such as /actuator/health.")
@@ -64,7 +63,7 @@ final class CheckRuleRoutes {
                     isDefault ? null : scope.group(),
                     isDefault ? null : scope.name(),
                     rule.check().type().name(),
-                    rule.check().type() == Type.HTTP ? rule.check().path() : null,
+                    rule.check().type() == HealthCheck.Type.HTTP ? rule.check().path() : null,
                     rule.port() == CheckRule.REGISTERED_PORT ? null : rule.port());
         }
     }
@@ -168,13 +167,13 @@ final class CheckRuleRoutes {
     }
 
     private static CheckRule rule(Params params) {
-        Type type = params.get(TYPE);
+        HealthCheck.Type type = params.get(TYPE);
         int port = Objects.requireNonNullElse(params.get(PORT), CheckRule.REGISTERED_PORT);
-        if (type == Type.HTTP) {
+        if (type == HealthCheck.Type.HTTP) {
             return CheckRule.http(params.get(PATH.required()), port);
         }
         params.refuse("none, because only the type HTTP has one", PATH);
-        if (type == Type.TCP) {
+        if (type == HealthCheck.Type.TCP) {
             return new CheckRule(HealthCheck.TCP, port);
         }
         params.refuse("none, because the type NONE probes nothing", PORT);
