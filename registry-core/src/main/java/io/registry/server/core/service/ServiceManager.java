@@ -31,6 +31,7 @@ import io.registry.server.core.model.naming.Drain;
 import io.registry.server.core.model.naming.InstanceOverride;
 import io.registry.server.core.model.naming.OverrideTarget;
 import io.registry.server.core.model.naming.ServiceMetadata;
+import io.registry.server.core.model.naming.Sickness;
 import io.registry.server.core.model.naming.Traffic;
 import io.registry.server.core.persistent.PersistentChange;
 import io.registry.server.core.persistent.PersistentState;
@@ -428,8 +429,9 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
         if (verdict.visible()) {
             ServiceState next = state.withEphemeral(++revision, publications, verdict.held(), onPurpose);
             publish(entry, next, urgent || verdict.released());
-        } else if (state.routing().rule().nearby()) {
+        } else if (state.routing().rule().nearby() || state.anyMatch(each -> Sickness.of(each) != null)) {
             // A retained instance does not count towards the size of its zone, which may now be shown the others.
+            // Nor does it keep the sick from standing in.
             publish(entry, state.withEphemeral(++revision, publications, verdict.held(), onPurpose));
         } else {
             // All lost instances are retained, so the list is unchanged and needs no push.

@@ -517,8 +517,11 @@ public final class ServiceView {
         return Dubbo.hasRegistered(listed.instance());
     }
 
-    private static boolean onlySickCanServe(List<InstanceBytes> enabled) {
-        return enabled.stream().noneMatch(each -> takesTraffic(each.instance()))
+    /** A retained instance may be dead, so it must not get the calls of those that are known to be alive. */
+    private boolean onlySickCanServe(List<InstanceBytes> enabled) {
+        Set<InstanceKey> retained = state.retained();
+        Predicate<Instance> serves = each -> takesTraffic(each) && !retained.contains(each.key());
+        return enabled.stream().map(InstanceBytes::instance).noneMatch(serves)
                 && enabled.stream()
                         .anyMatch(each -> each.isMarked() && each.instance().weight() > 0);
     }

@@ -76,6 +76,20 @@ class SicknessTest extends TrafficFixture {
     }
 
     @Test
+    void theSickStandInBesideInstancesThatAreOnlyRetained() {
+        List<String> lost = register("10.1.0.", 10);
+        register(C, sick(C));
+        lost.subList(1, 10).forEach(this::lose);
+        assertThat(called(Selection.ALL)).hasSameElementsAs(lost);
+        CoreFixture.Receiver consumer = subscribe("consumer", NOWHERE);
+
+        lose(A);
+
+        assertThat(called(Selection.ALL)).containsAll(lost).contains(C);
+        assertThat(take(consumer)).hasSize(1);
+    }
+
+    @Test
     void whatElseTakesAnInstanceOutKeepsItsMeaning() {
         register(A, sick(A).with(0, true, sick(A).metadata()));
         register(B, sick(B).with(1, false, sick(B).metadata()));
