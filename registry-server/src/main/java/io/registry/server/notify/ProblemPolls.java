@@ -5,6 +5,7 @@ import io.registry.api.model.ServiceKey;
 import io.registry.server.core.event.Failures;
 import io.registry.server.core.member.Problem;
 import io.registry.server.core.member.Reason;
+import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.core.service.ServiceView;
 import io.registry.server.diagnostics.ClusterProblems;
 import io.registry.server.diagnostics.OutageProblems;
@@ -123,6 +124,8 @@ final class ProblemPolls {
                             OutageProblems.of(outage),
                             outage.service(),
                             applications.of(outage.service(), instances(outage.service())))));
+        }
+        if (config.anyWants(Target.Events.SERVICES) && everyLeaderKnowsSickness()) {
             // Notices too: they are never sent, but no end is announced while one is there.
             sources.sick()
                     .current()
@@ -130,6 +133,11 @@ final class ProblemPolls {
                             sick.problems().get(0), service, applications.of(service, instances(service)))));
         }
         return found;
+    }
+
+    /** A leader of 2.0.0 finds no sick instances, so it would announce that they have recovered. This goes in 2.2.0. */
+    private boolean everyLeaderKnowsSickness() {
+        return FeatureLevel.of(sources.local().store().state()) >= FeatureLevel.VERSION_2_1;
     }
 
     /** An outage also ends when its service is deleted, loses its subscribers, or is forgotten in a restart. */
