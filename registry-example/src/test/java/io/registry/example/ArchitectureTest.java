@@ -66,6 +66,8 @@ class ArchitectureTest {
                         "io.grpc",
                         "io.micrometer.core.instrument",
                         "io.micrometer.core.instrument.binder",
+                        "io.micrometer.observation",
+                        "feign",
                         "org.yaml.snakeyaml..",
                         "org.springframework..",
                         "reactor..",
