@@ -93,7 +93,7 @@
     <spring-retry.version>2.0.13</spring-retry.version>
     <spring-boot-admin.version>4.1.5</spring-boot-admin.version>
     <grpc.version>1.85.1</grpc.version>
-    <grpc.oldest-version>1.63.0</grpc.oldest-version>
+    <grpc.oldest-version>1.63.1</grpc.oldest-version>
     <protobuf.version>4.36.2</protobuf.version>
     <ratis.version>3.3.0</ratis.version>
     <pcollections.version>5.0.0</pcollections.version>
