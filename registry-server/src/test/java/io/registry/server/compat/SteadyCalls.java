@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
@@ -25,6 +26,7 @@ final class SteadyCalls implements AutoCloseable {
     private final ScheduledExecutorService caller = Executors.newSingleThreadScheduledExecutor();
     private final Map<List<String>, Streak> streaks = new ConcurrentHashMap<>();
     private final List<String> failures = new CopyOnWriteArrayList<>();
+    private final Set<String> answers = ConcurrentHashMap.newKeySet();
     private final AtomicInteger count = new AtomicInteger();
 
     SteadyCalls(DrivenProcess consumer, Duration pause) {
@@ -40,6 +42,7 @@ final class SteadyCalls implements AutoCloseable {
     private void call(List<String> command) {
         try {
             String answer = consumer.call(command).get(0);
+            answers.add(answer);
             streaks.merge(
                     command,
                     new Streak(answer, 1),
@@ -61,6 +64,13 @@ final class SteadyCalls implements AutoCloseable {
             Streak streak = streaks.get(command);
             return streak != null && streak.answer().equals(answer) && streak.length() >= times;
         });
+    }
+
+    /** Returns the different answers since this was last asked. */
+    Set<String> takeAnswers() {
+        Set<String> taken = Set.copyOf(answers);
+        answers.removeAll(taken);
+        return taken;
     }
 
     void awaitCount(int calls) {
