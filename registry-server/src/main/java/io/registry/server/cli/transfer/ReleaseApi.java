@@ -82,13 +82,13 @@ record ReleaseApi(ConfigClient entries) {
     }
 
     /** Returns whether a client that matches both releases gets the first one on this side. */
-    boolean prefers(Release one, Release other) {
+    boolean prefers(Release first, Release second) {
         if (!isNacos()) {
-            return one.rule().compareTo(other.rule()) < 0;
+            return first.rule().compareTo(second.rule()) < 0;
         }
-        return one.priority() == other.priority()
-                ? one.rule().name().compareTo(other.rule().name()) < 0
-                : one.priority() > other.priority();
+        return first.priority() == second.priority()
+                ? first.rule().name().compareTo(second.rule().name()) < 0
+                : first.priority() > second.priority();
     }
 
     /** Returns why this side would not have such a release as the other has it, or the empty text. */
