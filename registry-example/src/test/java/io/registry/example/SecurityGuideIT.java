@@ -31,7 +31,7 @@ class SecurityGuideIT {
         try (Registry server = Registry.started(
                 "--spring.config.additional-location=" + settings.toUri(),
                 "--registry.access.admin-password=PASSWORD")) {
-            assertThat(anonymousDrain(server, directory)).contains("\"status\":403");
+            assertThat(anonymousDrain(server, directory)).contains("\"code\":10001");
             for (String step : steps.subList(1, steps.size())) {
                 if (set(settings, step)) {
                     server.restart();
@@ -39,7 +39,7 @@ class SecurityGuideIT {
                 for (ShellExample example : ShellExample.in(new Page("docs/security.md", step))) {
                     ManualIT.follow(example, server.serverAddr(), directory);
                 }
-                assertThat(anonymousDrain(server, directory)).as(step).contains("\"status\":403");
+                assertThat(anonymousDrain(server, directory)).as(step).contains("\"code\":10001");
             }
             assertThat(curl(server, "'http://127.0.0.1:8848/nacos/v1/ns/instance/list?serviceName=cart'", directory))
                     .contains("\"status\":403");
