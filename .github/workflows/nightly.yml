@@ -14,5 +14,5 @@ jobs:
     with:
       # TagsTest compares this list with that of .ci/run.
       suites: >-
-        ["access", "clients", "configuration", "console", "containers", "delivery", "faults", "limits", "migration",
-        "protocols", "replication", "restarts", "routing", "sdk", "simulation", "spring", "storage", "windows"]
+        ["access", "capacity", "clients", "configuration", "console", "containers", "delivery", "faults", "fuzzing", "limits",
+        "migration", "protocols", "raft", "replication", "restarts", "routing", "sdk", "simulation", "spring", "storage", "windows"]

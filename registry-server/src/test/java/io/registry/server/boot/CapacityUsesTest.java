@@ -61,7 +61,7 @@ import org.junit.jupiter.api.Test;
  * Fills each limit on a number of things, and checks that its problem turns critical exactly when a write is refused.
  * {@code CapacityProblemsIT} fills the other limits, on a cluster.
  */
-@Tag("limits")
+@Tag("capacity")
 @Tag("slow")
 class CapacityUsesTest {
 

@@ -7,7 +7,7 @@ import io.registry.server.testkit.TestServer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("limits")
+@Tag("capacity")
 class MemoryWarningIT {
 
     @Test

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
  *
  * <p>{@code -Dtests.persistent.minutes} sets the length of the long run, and {@code -Dtests.persistent.seed} its seed.
  */
-@Tag("storage")
+@Tag("raft")
 class PersistentFaultIT {
 
     private static final int FAULTS_PER_SEED = 8;

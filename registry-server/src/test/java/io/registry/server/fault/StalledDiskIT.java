@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /** What servers acknowledge, and who leads, while disks complete no sync. */
 @NullMarked
-@Tag("storage")
+@Tag("raft")
 class StalledDiskIT {
 
     private static final Duration PATIENCE = Duration.ofMinutes(1);

@@ -46,7 +46,7 @@ import tools.jackson.databind.node.ObjectNode;
  */
 @NullMarked
 @Tag("slow")
-@Tag("limits")
+@Tag("fuzzing")
 class AllocationTest {
 
     /** Buffering and decoding a {@link Shape#WIDE} text take most of this. Splitting at every comma takes 30 more. */

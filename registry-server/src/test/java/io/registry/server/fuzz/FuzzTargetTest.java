@@ -9,7 +9,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Keeps the targets usable between runs of the fuzzer, since they name some parsers only in strings. */
 @NullMarked
-@Tag("limits")
+@Tag("fuzzing")
 @Tag("slow")
 class FuzzTargetTest {
 

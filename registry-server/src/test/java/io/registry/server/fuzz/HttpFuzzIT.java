@@ -36,7 +36,7 @@ import tools.jackson.databind.json.JsonMapper;
  * {@code -Dtests.fuzz.seed=} runs from that seed, {@code -Dtests.fuzz.seeds=} sets how many the long form takes.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag("limits")
+@Tag("fuzzing")
 class HttpFuzzIT {
 
     private static final int REQUESTS_PER_SEED = 1_500;

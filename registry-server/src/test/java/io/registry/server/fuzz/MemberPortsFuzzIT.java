@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
  * every connection is closed, none learns anything of the cluster, nothing of it stays, and the members go on.
  * {@code -Dtests.fuzz.seed=} runs from a seed, {@code -Dtests.fuzz.seeds=} sets how many the long form takes.
  */
-@Tag("limits")
+@Tag("fuzzing")
 class MemberPortsFuzzIT {
 
     private static final int CALLS_PER_SEED = 300;

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A former leader installs a snapshot that ends before its own uncommitted entries do, and leads again. */
-@Tag("storage")
+@Tag("raft")
 @Tag("long")
 class AbandonedEntriesTest {
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two real logs; without one of them there is no majority. */
-@Tag("storage")
+@Tag("raft")
 @Tag("slow")
 class CatchUpTest {
 

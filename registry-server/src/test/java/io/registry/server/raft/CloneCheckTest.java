@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.util.FileSystemUtils;
 
 /** A clone that has passed the check of its start, because the original did not answer then, still does not take its place. */
-@Tag("storage")
+@Tag("raft")
 @Tag("slow")
 class CloneCheckTest {
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clusters of one name, secret and list of addresses, one after the other. */
-@Tag("storage")
+@Tag("raft")
 @Tag("slow")
 class ClusterIdentityTest {
 

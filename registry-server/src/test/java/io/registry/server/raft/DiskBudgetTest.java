@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The Raft log's files stay bounded in bytes, and a disk without room heals. */
-@Tag("storage")
+@Tag("raft")
 @Tag("slow")
 class DiskBudgetTest {
 

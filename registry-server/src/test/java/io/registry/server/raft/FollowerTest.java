@@ -48,7 +48,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A follower that is slow, hangs, or misses what the leader has purged. */
-@Tag("storage")
+@Tag("raft")
 @Tag("slow")
 class FollowerTest {
 

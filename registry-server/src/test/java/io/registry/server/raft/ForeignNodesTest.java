@@ -40,7 +40,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Requests on the Raft port between nodes that know the same secret. */
-@Tag("storage")
+@Tag("raft")
 @Tag("slow")
 class ForeignNodesTest {
 

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One of two members; the other never answers, so there is no leader, and all threads are busy. */
-@Tag("storage")
+@Tag("raft")
 @Tag("slow")
 class ForwardingTest {
 

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Membership changes that a group of one member refuses; the other node only answers the hello. */
-@Tag("storage")
+@Tag("raft")
 @Tag("slow")
 class GroupChangesTest {
 

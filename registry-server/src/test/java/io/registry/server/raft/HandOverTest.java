@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the members of a Raft group do when some of them stop. */
-@Tag("storage")
+@Tag("raft")
 @Tag("slow")
 class HandOverTest {
 

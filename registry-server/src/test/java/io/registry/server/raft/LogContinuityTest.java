@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node whose log has lost entries does not start under its id. */
-@Tag("storage")
+@Tag("raft")
 @Tag("slow")
 class LogContinuityTest {
 

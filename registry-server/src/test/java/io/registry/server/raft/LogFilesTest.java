@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.util.FileSystemUtils;
 
 /** What a crash or a bad disk does to the open file of a log that Ratis has written. */
-@Tag("storage")
+@Tag("raft")
 @Tag("slow")
 class LogFilesTest {
 

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@Tag("storage")
+@Tag("raft")
 class RaftPortServerTest {
 
     private static final PeerSecret SECRET = new PeerSecret("test", "a secret of the tests");

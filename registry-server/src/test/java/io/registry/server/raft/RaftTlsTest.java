@@ -41,7 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.ssl.SslManagerBundle;
 
 /** Members that show each other certificates on the Raft port, made for the test. */
-@Tag("storage")
+@Tag("raft")
 @Tag("slow")
 class RaftTlsTest {
 

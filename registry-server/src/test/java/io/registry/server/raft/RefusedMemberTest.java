@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A member that starts without a leader serves its own state after a while, but not if half of the members refuse it. */
-@Tag("storage")
+@Tag("raft")
 @Tag("slow")
 class RefusedMemberTest {
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.util.FileSystemUtils;
 
 /** Each test begins with three members that have restarted since their disks were saved, and taken five writes. */
-@Tag("storage")
+@Tag("raft")
 @Tag("slow")
 class RevertedDiskTest {
 

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Raft logs that start and stop as the pods of a StatefulSet do. {@code KubernetesIT} has whole servers. */
-@Tag("storage")
+@Tag("raft")
 @Tag("slow")
 class ScalingTest {
 

@@ -44,7 +44,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A leader steps down with an entry that its only follower has not confirmed. */
-@Tag("storage")
+@Tag("raft")
 @Tag("long")
 class SubmissionTest {
     private static final PeerSecret SECRET = new PeerSecret("test", "a secret of the tests");

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
  *
  * <p>{@code -Dtests.kill.minutes} sets the length of the long run.
  */
-@Tag("storage")
+@Tag("raft")
 class KilledMembersIT {
 
     private static final int WRITERS = 6;

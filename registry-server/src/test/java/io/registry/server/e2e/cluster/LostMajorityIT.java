@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.util.FileSystemUtils;
 
 /** The manual's procedure, step by step, with the jar's command. */
-@Tag("storage")
+@Tag("raft")
 class LostMajorityIT {
 
     private static final Duration SOON = Duration.ofSeconds(90);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.util.FileSystemUtils;
 
 /** A member whose disk is full stops following the Raft log, while the other two go on. */
-@Tag("storage")
+@Tag("raft")
 @Tag("slow")
 class MemberBehindTest {
 

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 
 /** Three real servers with one Raft log. Each test leaves all of them running. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag("storage")
+@Tag("raft")
 class RaftClusterIT {
 
     private static final Duration SOON = Duration.ofSeconds(20);

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * No request starts a thread. On JDK 17 with one or two processors, that happens for each task that a {@code
  * CompletableFuture} runs without an executor.
  */
-@Tag("storage")
+@Tag("raft")
 class StartedThreadsIT {
 
     private static final int ROUNDS = 90;

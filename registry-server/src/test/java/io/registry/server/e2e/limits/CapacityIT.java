@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
  * holds them after their clients have gone.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag("limits")
+@Tag("capacity")
 class CapacityIT {
 
     private static final int HEAP_MEGABYTES = 300;

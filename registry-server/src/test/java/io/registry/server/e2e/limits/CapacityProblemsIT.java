@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 /** What operators see while the persistent state, the connections and the subscriptions fill up. */
-@Tag("limits")
+@Tag("capacity")
 class CapacityProblemsIT {
 
     private static final Duration SOON = Duration.ofSeconds(30);

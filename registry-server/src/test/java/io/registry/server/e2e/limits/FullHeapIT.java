@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A server gets more than its heap can hold, because its operator has given three quarters of it to the persistent state. */
-@Tag("limits")
+@Tag("capacity")
 class FullHeapIT {
 
     /** The status of a JVM that ends for want of memory. */

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A store and a history that are full of texts just above half a region of G1, which wastes the most on those. */
-@Tag("limits")
+@Tag("capacity")
 @Tag("long")
 class FullStoreIT {
 

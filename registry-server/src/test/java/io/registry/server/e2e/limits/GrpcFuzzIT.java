@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * the protocol or of the transport, writes no stack trace, and keeps nothing once the senders are gone.
  * {@code -Dtests.test.seed=N} runs one seed alone.
  */
-@Tag("limits")
+@Tag("fuzzing")
 class GrpcFuzzIT {
 
     private static final int MESSAGE_BYTES_MAX = 10 * 1024 * 1024;

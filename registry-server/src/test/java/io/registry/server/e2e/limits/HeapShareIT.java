@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One application registers under ever new names, far below the limits on services and instances. */
-@Tag("limits")
+@Tag("capacity")
 @Tag("long")
 class HeapShareIT {
 

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A server with the options of the image, whose JVM is told that it has the chart's memory limit. */
-@Tag("limits")
+@Tag("capacity")
 @Tag("long")
 @EnabledOnOs(OS.LINUX)
 class ImageMemoryIT {

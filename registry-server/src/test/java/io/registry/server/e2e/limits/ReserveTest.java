@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 /** One application has filled each shared limit. Its neighbours and the operator get through, and learn who it is. */
-@Tag("limits")
+@Tag("capacity")
 @Tag("slow")
 class ReserveTest {
 
