@@ -362,7 +362,7 @@
             <argLine>${test.jvm-options} ${test.jit} ${test.soak}</argLine>
             <!-- Keeps the commands from the contexts and logins of the user who runs the tests. -->
             <environmentVariables>
-              <XDG_CONFIG_HOME>${project.build.directory}/config</XDG_CONFIG_HOME>
+              <XDG_CONFIG_HOME>${project.build.directory}/user-config</XDG_CONFIG_HOME>
             </environmentVariables>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
@@ -464,7 +464,7 @@
           <argLine>${test.jvm-options} ${test.jit} ${test.soak}</argLine>
           <!-- Keeps the commands from the contexts and logins of the user who runs the tests. -->
           <environmentVariables>
-            <XDG_CONFIG_HOME>${project.build.directory}/config</XDG_CONFIG_HOME>
+            <XDG_CONFIG_HOME>${project.build.directory}/user-config</XDG_CONFIG_HOME>
           </environmentVariables>
           <trimStackTrace>false</trimStackTrace>
         </configuration>
