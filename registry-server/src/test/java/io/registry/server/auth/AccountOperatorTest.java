@@ -130,6 +130,23 @@ class AccountOperatorTest {
     }
 
     @Test
+    void ofTwoConcurrentDemotionsOnlyOneReportsARemoval() {
+        log.become(LateLog.Manner.AT_ONCE);
+        accounts.create("alice", "of alice");
+        accounts.bind("ROLE_ADMIN", "alice");
+        accounts.bind("ROLE_ADMIN", "bob");
+        log.become(LateLog.Manner.WAITING);
+
+        CompletionStage<Boolean> first = accounts.unbind("ROLE_ADMIN", "bob");
+        CompletionStage<Boolean> second = accounts.unbind("ROLE_ADMIN", "bob");
+        log.commit(0);
+        log.commit(0);
+
+        assertThat(first).isCompletedWithValue(true);
+        assertThat(second).isCompletedWithValue(false);
+    }
+
+    @Test
     void administratorsWhoRemoveEachOtherLeaveALocalOne() {
         log.become(LateLog.Manner.AT_ONCE);
         accounts.create("alice", "of alice");

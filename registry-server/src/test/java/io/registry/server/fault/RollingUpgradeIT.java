@@ -90,6 +90,7 @@ class RollingUpgradeIT {
                 drainAndCreateAccount(members.get(0));
                 FullHistory history = new FullHistory(members);
                 history.fill();
+                writers.besideRelease();
                 writers.start();
                 writers.awaitAllKinds();
                 provider.publish(SERVICE, Set.of(SERVING, DRAINED_IP + ":8080"));

@@ -72,6 +72,7 @@ public final class Writers implements AutoCloseable {
     private volatile List<String> members;
     private final List<Stored> kinds = List.of(Stored.values());
     private volatile boolean closed;
+    private volatile boolean besideRelease;
 
     /** @param members their addresses */
     public Writers(long seed, List<String> members) {
@@ -90,6 +91,11 @@ public final class Writers implements AutoCloseable {
             threads.add(CompletableFuture.runAsync(
                     () -> write(random, pauseMax), task -> new Thread(task, "writer").start()));
         }
+    }
+
+    /** Call before the start if members of 2.0.0 answer too. They confirm a demotion that a concurrent one has overtaken. */
+    public void besideRelease() {
+        besideRelease = true;
     }
 
     /** Sends further writes to these addresses. */
@@ -311,7 +317,11 @@ public final class Writers implements AutoCloseable {
         Answer answer = send(member, write.request());
         String result = history.kind.result(answer);
         String description = write.description() + " at " + member + " (" + answer.status() + ")";
-        history.add(new Operation(description, write.specification(), invoked, micros(), result));
+        var specification = write.specification();
+        if (besideRelease && write.description().equals("demote") && Stored.DONE.equals(result)) {
+            specification = specification.andThen(effect -> Stored.done(effect.state()));
+        }
+        history.add(new Operation(description, specification, invoked, micros(), result));
         boolean definite = NOT_TAKEN.matcher(answer.body()).find();
         results.merge(result != null ? result : definite ? "failed" : "unknown", 1, Integer::sum);
         if (result != null) {

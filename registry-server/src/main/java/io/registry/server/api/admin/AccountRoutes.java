@@ -296,7 +296,7 @@ final class AccountRoutes {
         String name = call.params().get(USER);
         return call.await(accounts.unbind(call.params().get(ROLE), name))
                 ? "delete role of user " + name + " ok!"
-                : "nothing was removed: " + name + " is no user, or has no role";
+                : "nothing was removed: " + name + " is no user, or lacks the role";
     }
 
     private Operation grantOperation(Version version) {
