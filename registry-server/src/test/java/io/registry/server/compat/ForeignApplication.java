@@ -77,14 +77,19 @@ final class ForeignApplication {
         }
     }
 
-    /** Adds our starter and client. The starter's tests need the server, so it is built later, and compiled here. */
-    ForeignApplication withStarter(Path classes) {
+    /**
+     * Adds our starter and client. The starter's tests need the server, so it is built later, and compiled here.
+     *
+     * @param optionalJars what the starter needs only to compile
+     */
+    ForeignApplication withStarter(Path classes, String optionalJars) {
         Path main = Path.of("..", "registry-spring-boot-starter", "src", "main").toAbsolutePath();
         String libraries = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
                 .filter(CLIENT.asPredicate())
                 .collect(Collectors.joining(File.pathSeparator, classPath + File.pathSeparator, ""));
         String optional = "../registry-grpc-resolver/src/main/java";
-        compile(main.resolve("java"), classes, "-cp", libraries, "-sourcepath", optional, "-implicit:none");
+        String all = libraries + File.pathSeparator + optionalJars;
+        compile(main.resolve("java"), classes, "-cp", all, "-sourcepath", optional, "-implicit:none");
         return new ForeignApplication(
                 name,
                 String.join(

@@ -54,19 +54,26 @@ record SpringRelease(String boot, String cloud, String alibaba) {
 
     /** Compiles such an application with our starter in place of Alibaba's, which goes into {@code classes}. */
     ForeignApplication compileValidatingWithStarter(String sources, Path classes) {
+        String start = "<dependencyManagement><dependencies>\n"
+                + bom("org.springframework.boot:spring-boot-dependencies", boot)
+                + bom("org.springframework.cloud:spring-cloud-dependencies", cloud)
+                + "</dependencies></dependencyManagement><dependencies>\n";
+        String optional = MavenArtifacts.classPath(
+                "starter-optional-" + boot,
+                start
+                        + dependency("org.springframework.cloud:spring-cloud-starter-gateway-server-webflux", "")
+                        + dependency("org.springframework.cloud:spring-cloud-starter-openfeign", "")
+                        + "</dependencies>");
         return ForeignApplication.compile(
                         sources,
                         "starter-" + boot,
-                        "<dependencyManagement><dependencies>\n"
-                                + bom("org.springframework.boot:spring-boot-dependencies", boot)
-                                + bom("org.springframework.cloud:spring-cloud-dependencies", cloud)
-                                + "</dependencies></dependencyManagement><dependencies>\n"
+                        start
                                 + dependency("org.springframework.boot:spring-boot-starter-web", "")
                                 + dependency("org.springframework.boot:spring-boot-starter-validation", "")
                                 + dependency("org.springframework.boot:spring-boot-starter-actuator", "")
                                 + dependency("org.springframework.cloud:spring-cloud-starter-loadbalancer", "")
                                 + "</dependencies>")
-                .withStarter(classes);
+                .withStarter(classes, optional);
     }
 
     /** Compiles Eureka's own server. */
