@@ -39,7 +39,7 @@ import tools.jackson.databind.JsonNode;
 class LostDatabaseIT {
 
     private static final String USER = "shop";
-    private static final String PASSWORD = "Wk3-pq8Zr-shop";
+    private static final String PASSWORD = USER;
     private static final String PATH = "/actuator/health";
     private static final String SERVICE = Framework.SERVICE;
     private static final List<String> WEB_CALL = List.of("call", SERVICE);
@@ -256,10 +256,14 @@ class LostDatabaseIT {
     }
 
     private static List<String> marks(TestServer node, String key) {
-        return node.http()
+        return node
+                .http()
                 .get("/v3/admin/ns/catalog/service", "serviceName", "spring@@" + SERVICE)
                 .data()
-                .findValuesAsString(key);
+                .findValues("registered")
+                .stream()
+                .flatMap(registered -> registered.findValuesAsString(key).stream())
+                .toList();
     }
 
     private <T extends AutoCloseable> T open(T resource) {
