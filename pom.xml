@@ -494,6 +494,9 @@
     <profile>
       <!-- Error Prone and NullAway, on sources and tests. They take longer than the compiler itself. -->
       <id>lint</id>
+      <properties>
+        <lint.excluded>.*/generated-sources/protobuf/.*</lint.excluded>
+      </properties>
       <build>
         <plugins>
           <plugin>
@@ -504,7 +507,7 @@
               <compilerArgs combine.children="append">
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-Xplugin:ErrorProne -XepOpt:NullAway:OnlyNullMarked=true -XepExcludedPaths:.*/generated-sources/protobuf/.* -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -Xep:MissingSummary:OFF -Xep:EqualsGetClass:OFF -Xep:OperatorPrecedence:OFF</arg>
+                <arg>-Xplugin:ErrorProne -XepOpt:NullAway:OnlyNullMarked=true -XepExcludedPaths:${lint.excluded} -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -Xep:MissingSummary:OFF -Xep:EqualsGetClass:OFF -Xep:OperatorPrecedence:OFF</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path>
