@@ -8,7 +8,6 @@ import io.registry.server.remote.Call;
 import io.registry.server.remote.Json;
 import io.registry.server.remote.RemoteServer;
 import java.io.IOException;
-import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -177,17 +176,7 @@ public final class CheckCommands {
     public static final class ListAll extends TrafficCommands.OfNamespace {
         @Override
         public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
-            RemoteServer server = options.connect(terminal);
-            List<JsonNode> checks =
-                    server.list(about(terminal, "GET", PATH + "/list"), row -> row, TrafficCommands::scope);
-            if (checks.isEmpty() && namespace.isAbsent(terminal, server)) {
-                return 1;
-            }
-            format.print(
-                    terminal,
-                    checks,
-                    new Table().column("SERVICE", TrafficCommands::scope).column("CHECK", CheckCommands::describe));
-            return 0;
+            return list(terminal, PATH, "CHECK", CheckCommands::describe);
         }
     }
 

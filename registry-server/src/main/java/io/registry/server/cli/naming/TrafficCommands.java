@@ -15,6 +15,7 @@ import io.registry.server.remote.RemoteException;
 import io.registry.server.remote.RemoteServer;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -205,6 +206,22 @@ public final class TrafficCommands {
         final Call about(Terminal terminal, String method, String path) {
             return Call.of(method, ServiceCommand.PATH + path).with("namespaceId", namespace.get(terminal));
         }
+
+        /** Prints what each service and the namespace's default have. Returns 1 if there is no such namespace. */
+        final int list(Terminal terminal, String path, String heading, Function<JsonNode, String> cell)
+                throws UsageError, IOException, InterruptedException {
+            RemoteServer server = options.connect(terminal);
+            List<JsonNode> rows =
+                    server.list(about(terminal, "GET", path + "/list"), row -> row, TrafficCommands::scope);
+            if (rows.isEmpty() && namespace.isAbsent(terminal, server)) {
+                return 1;
+            }
+            format.print(
+                    terminal,
+                    rows,
+                    new Table().column("SERVICE", TrafficCommands::scope).column(heading, cell));
+            return 0;
+        }
     }
 
     @Command(
@@ -213,17 +230,7 @@ public final class TrafficCommands {
     public static final class ListAll extends OfNamespace {
         @Override
         public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
-            RemoteServer server = options.connect(terminal);
-            List<JsonNode> rules =
-                    server.list(about(terminal, "GET", PATH + "/list"), row -> row, TrafficCommands::scope);
-            if (rules.isEmpty() && namespace.isAbsent(terminal, server)) {
-                return 1;
-            }
-            format.print(
-                    terminal,
-                    rules,
-                    new Table().column("SERVICE", TrafficCommands::scope).column("RULE", TrafficCommands::effect));
-            return 0;
+            return list(terminal, PATH, "RULE", TrafficCommands::effect);
         }
     }
 
