@@ -22,6 +22,7 @@ import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigTexts;
 import io.registry.server.core.model.config.GrayClient;
 import io.registry.server.core.model.config.GrayRule;
+import io.registry.server.core.model.config.Precondition;
 import io.registry.server.core.model.config.TwoWrites;
 import io.registry.server.core.push.ConfigListenerView;
 import io.registry.server.core.push.ConfigListeners;
@@ -93,21 +94,21 @@ public final class ConfigRequests {
                 message(publish));
         // The write may wait, and must not keep the request with all its unknown additions meanwhile.
         String answerType = publish.answerType();
-        String casMd5 = publish.casMd5();
+        Precondition.Cas condition = Precondition.ofCasMd5(publish.casMd5());
         return configuration.offload(
                 draft,
-                casMd5,
+                condition,
                 () -> rule == null
                         ? audited(
                                 answerType,
                                 caller,
                                 key.toString(),
-                                configuration.publish(caller.origin(), key, draft, casMd5, caller.application()))
+                                configuration.publish(caller.origin(), key, draft, condition, caller.application()))
                         : audited(
                                 answerType,
                                 caller,
                                 key + " " + rule.brief(),
-                                configuration.gray().publish(caller.origin(), key, rule, draft, casMd5)));
+                                configuration.gray().publish(caller.origin(), key, rule, draft, condition)));
     }
 
     private static String message(ConfigRequest.Publish publish) {
@@ -131,7 +132,9 @@ public final class ConfigRequests {
         if (remove.tag().isBlank()) {
             return audited(remove.answerType(), caller, key.toString(), configuration.remove(caller.origin(), key));
         }
-        var stop = configuration.gray().stopIfPresent(caller.origin(), key, GrayRules.namesOfTag(remove.tag()), "", "");
+        var stop = configuration
+                .gray()
+                .stopIfPresent(caller.origin(), key, GrayRules.namesOfTag(remove.tag()), Precondition.ANY, "");
         return audited(remove.answerType(), caller, key + " tag=" + remove.tag().strip(), stop);
     }
 

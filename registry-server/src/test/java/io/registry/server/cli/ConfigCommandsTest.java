@@ -6,6 +6,7 @@ import io.registry.server.cli.shell.ServerOptions;
 import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.core.model.config.ConfigEdit;
 import io.registry.server.core.model.config.ConfigKey;
+import io.registry.server.core.model.config.Precondition;
 import io.registry.server.core.model.config.WriteContext;
 import io.registry.server.core.persistent.ConfigCommand;
 import io.registry.server.core.persistent.PersistentStore;
@@ -951,7 +952,7 @@ class ConfigCommandsTest {
             String[] names = name.split("/", 2);
             ConfigKey key = new ConfigKey("earlier", names[0], names[1]);
             store.apply(new ConfigCommand.PublishConfig(
-                    key, edit, null, new WriteContext("", "", 1, ++write, 10, 1 << 20)));
+                    key, edit, Precondition.ANY, new WriteContext("", "", 1, ++write, 10, 1 << 20)));
         }
         ByteArrayOutputStream backup = new ByteArrayOutputStream();
         BackupFile.write(new BackupSource(1, "c", "n"), store.state(), BackupFile.stateBytes(store.state()), backup);

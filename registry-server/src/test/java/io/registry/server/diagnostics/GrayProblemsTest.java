@@ -6,6 +6,7 @@ import io.registry.server.core.member.Problem;
 import io.registry.server.core.model.config.ConfigEdit;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.GrayRule;
+import io.registry.server.core.model.config.Precondition;
 import io.registry.server.core.model.config.WriteContext;
 import io.registry.server.core.persistent.ConfigCommand;
 import io.registry.server.core.persistent.PersistentStore;
@@ -31,14 +32,14 @@ class GrayProblemsTest {
                 .extracting(Problem::text)
                 .containsExactly(
                         "The gray release x of a in G began 7 days ago. Its clients do not get edits of the entry.");
-        store.apply(new ConfigCommand.StopGray(KEY, "x", null, context(WEEK + 3)));
+        store.apply(new ConfigCommand.StopGray(KEY, "x", Precondition.ANY, context(WEEK + 3)));
         assertThat(problems(3 * WEEK)).isEmpty();
     }
 
     private void release(String percent, long atMillis) {
         var edit = new ConfigEdit("text", "md5", null, "", null, "", null, null);
         var rule = new GrayRule("x", GrayRule.Kind.PERCENT, percent);
-        store.apply(new ConfigCommand.PublishGray(KEY, "x", rule, edit, null, context(atMillis)));
+        store.apply(new ConfigCommand.PublishGray(KEY, "x", rule, edit, Precondition.ANY, context(atMillis)));
     }
 
     private static WriteContext context(long atMillis) {

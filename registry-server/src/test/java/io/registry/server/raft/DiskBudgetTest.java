@@ -8,6 +8,7 @@ import io.registry.server.core.LateLog;
 import io.registry.server.core.model.config.ConfigEdit;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.HistoryRules;
+import io.registry.server.core.model.config.Precondition;
 import io.registry.server.core.model.config.WriteContext;
 import io.registry.server.core.persistent.AdminCommand;
 import io.registry.server.core.persistent.CommandResult;
@@ -257,7 +258,7 @@ class DiskBudgetTest {
         return new ConfigCommand.PublishConfig(
                 new ConfigKey("", "g", "entry"),
                 new ConfigEdit(text, "md5-" + version, null, "", null, "", null, null),
-                null,
+                Precondition.ANY,
                 new WriteContext("", "", version, version, 1_000, bytesMax, HistoryRules.LEVEL_5));
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.registry.server.core.model.config.ConfigEdit;
 import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
+import io.registry.server.core.model.config.Precondition;
 import io.registry.server.core.model.config.WriteContext;
 import io.registry.server.core.persistent.ConfigCommand;
 import io.registry.server.raft.GroupFixture.Node;
@@ -34,7 +35,8 @@ class LargeEntryTest {
                     .findFirst()
                     .orElseThrow();
 
-            var command = new ConfigCommand.PublishConfig(key, edit, null, new WriteContext("", "", 1, 1, 30, 0));
+            var command =
+                    new ConfigCommand.PublishConfig(key, edit, Precondition.ANY, new WriteContext("", "", 1, 1, 30, 0));
             // Each hop takes two election timeouts, so the caller gets no answer in time.
             nodes.forEach(node -> node.proxy.throttle(2_500_000));
             AtomicLong proposedInTerm = new AtomicLong();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.registry.server.core.model.config.ConfigEdit;
 import io.registry.server.core.model.config.ConfigKey;
+import io.registry.server.core.model.config.Precondition;
 import io.registry.server.core.model.config.WriteContext;
 import io.registry.server.core.persistent.CommandCodec;
 import io.registry.server.core.persistent.ConfigCommand;
@@ -235,7 +236,7 @@ class LogErasureTest {
         for (String text : List.of("password: " + MARKER, "changed")) {
             var edit = new ConfigEdit(text, "md5-" + ++writes, null, "", null, "", null, null);
             log.insist(new ConfigCommand.PublishConfig(
-                    KEY, edit, null, new WriteContext("", "", writes, writes, 30, 1 << 20)));
+                    KEY, edit, Precondition.ANY, new WriteContext("", "", writes, writes, 30, 1 << 20)));
         }
     }
 

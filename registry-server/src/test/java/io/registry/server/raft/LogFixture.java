@@ -10,6 +10,7 @@ import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.member.ClusterMember;
 import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
+import io.registry.server.core.model.config.Precondition;
 import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.ConfigCommand;
 import io.registry.server.core.persistent.NamingCommand;
@@ -192,7 +193,7 @@ final class LogFixture implements AutoCloseable {
         return new ConfigCommand.PutConfig(
                 new ConfigKey("", "g", dataId),
                 new ConfigEntry("x".repeat(bytes), "md5-" + version, "text", "", "", 0, 0, version),
-                null);
+                Precondition.ANY);
     }
 
     /** Returns the size of all files below a directory, of which some may vanish meanwhile. */

@@ -17,6 +17,7 @@ import io.registry.server.core.model.config.ConfigVersion;
 import io.registry.server.core.model.config.GrayRelease;
 import io.registry.server.core.model.config.GrayRule;
 import io.registry.server.core.model.config.HistoryRules;
+import io.registry.server.core.model.config.Precondition;
 import io.registry.server.core.model.config.WriteContext;
 import io.registry.server.core.model.naming.Drain;
 import io.registry.server.core.model.naming.Namespace;
@@ -186,7 +187,7 @@ class BackupFileTest {
                 new ConfigEdit("x".repeat(200 + step % 9 * 150), "md5-" + step, null, "", null, "", null, null);
         return step % 4 == 3
                 ? new ConfigCommand.DeleteConfig(key, context)
-                : new ConfigCommand.PublishConfig(key, edit, null, context);
+                : new ConfigCommand.PublishConfig(key, edit, Precondition.ANY, context);
     }
 
     @Test
@@ -197,7 +198,8 @@ class BackupFileTest {
                 new ConfigEdit("text 1", "md5-1", null, "", null, "", null, List.of("tag", "newer")))) {
             PersistentStore store = edited(key, 1);
             BackupFile file = check(bytes(store.state()));
-            store.apply(new ConfigCommand.PublishConfig(key, later, null, new WriteContext("", "", 9, 9, 30, 1 << 20)));
+            store.apply(new ConfigCommand.PublishConfig(
+                    key, later, Precondition.ANY, new WriteContext("", "", 9, 9, 30, 1 << 20)));
             PersistentState before = store.state();
 
             assertThatThrownBy(() -> restore(file, store, Long.MAX_VALUE))
@@ -211,7 +213,7 @@ class BackupFileTest {
         for (int i = 1; i <= times; i++) {
             ConfigEdit edit = new ConfigEdit("text " + i, "md5-" + i, null, "", null, "", "about", List.of("tag"));
             store.apply(new ConfigCommand.PublishConfig(
-                    key, edit, null, new WriteContext("ann", "127.0.0.1", i, i, 30, 1 << 20)));
+                    key, edit, Precondition.ANY, new WriteContext("ann", "127.0.0.1", i, i, 30, 1 << 20)));
         }
         return store;
     }
@@ -249,7 +251,10 @@ class BackupFileTest {
         for (int i = 0; store.bytes() < heap * percent / 100; i++) {
             ConfigEdit edit = new ConfigEdit(text, "md5", null, "", null, "", null, null);
             store.apply(new ConfigCommand.PublishConfig(
-                    new ConfigKey("", "G", "e" + i), edit, null, new WriteContext("", "", i, i, 30, heap / 8)));
+                    new ConfigKey("", "G", "e" + i),
+                    edit,
+                    Precondition.ANY,
+                    new WriteContext("", "", i, i, 30, heap / 8)));
         }
         return saved(store.state());
     }

@@ -5,6 +5,7 @@ import io.registry.server.core.config.ConfigOperator.Draft;
 import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigVersion;
+import io.registry.server.core.model.config.Precondition;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -43,35 +44,35 @@ public record ChangeSet(List<Item> items, String message) {
     /**
      * What is asked for one entry. Without a draft or a version, that is its deletion.
      *
-     * @param expectedMd5 that of the present text, or empty for an absent entry; null for whatever the check finds
+     * @param condition judged by the check; the write then needs the entry as the check has found it
      * @param expectedMillis the time of the entry's last change, which also covers its type and labels; null for any
      */
     public record Item(
             ConfigKey key,
-            @Nullable String expectedMd5,
+            Precondition condition,
             @Nullable Long expectedMillis,
             @Nullable Draft draft,
             @Nullable ConfigVersion version) {
 
         /** Like a publication. The draft's message is ignored. */
-        public static Item put(ConfigKey key, @Nullable String expectedMd5, Draft draft) {
-            return new Item(key, expectedMd5, null, draft, null);
+        public static Item put(ConfigKey key, Precondition condition, Draft draft) {
+            return new Item(key, condition, null, draft, null);
         }
 
-        public static Item delete(ConfigKey key, @Nullable String expectedMd5) {
-            return new Item(key, expectedMd5, null, null, null);
+        public static Item delete(ConfigKey key, Precondition condition) {
+            return new Item(key, condition, null, null, null);
         }
 
         /** Stores the entry of a version of the plain text again, unchecked like a rollback. */
-        public static Item restore(@Nullable String expectedMd5, ConfigVersion version) {
+        public static Item restore(Precondition condition, ConfigVersion version) {
             if (version.gray() != null) {
                 throw new IllegalArgumentException("version " + version.id() + " is one of a gray release");
             }
-            return new Item(version.key(), expectedMd5, null, null, version);
+            return new Item(version.key(), condition, null, null, version);
         }
 
         public Item expecting(@Nullable Long millis) {
-            return new Item(key, expectedMd5, millis, draft, version);
+            return new Item(key, condition, millis, draft, version);
         }
     }
 

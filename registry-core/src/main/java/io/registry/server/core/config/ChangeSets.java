@@ -12,6 +12,7 @@ import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.config.ChangeSetMark;
 import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
+import io.registry.server.core.model.config.Precondition;
 import io.registry.server.core.model.config.WriteContext;
 import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.ConfigCommand.ChangeConfigs;
@@ -37,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ChangeSets {
 
-    private static final Pattern MD5_OR_EMPTY = Pattern.compile("([0-9a-f]{32})?");
+    private static final Pattern MD5 = Pattern.compile("[0-9a-f]{32}");
 
     /**
      * A set that has been checked.
@@ -105,27 +106,35 @@ public final class ChangeSets {
         ConfigStep step = item.draft() == null
                 ? configuration.history().step(state, key, before, item.version())
                 : ConfigStep.of(key, before, configuration.checked(key, item.draft(), before, ""), ids.getAsLong(), 0);
-        checkExpected(item.expectedMd5(), before);
+        checkExpected(item.condition(), before);
         Long millis = item.expectedMillis();
         if (millis != null && (before == null || before.changedMillis() != millis)) {
-            throw Fault.CONFLICT.error(
-                    ErrorCode.ILLEGAL_STATE, "changed since (expected: the modifyTime " + millis + ")");
+            throw conflict("changed since", "the modifyTime " + millis);
         }
         return step;
     }
 
     /** The error does not give the present MD5, since the caller need not be allowed to read the entry. */
-    private static void checkExpected(@Nullable String md5, @Nullable ConfigEntry present) {
-        if (md5 == null || md5.equals(present == null ? "" : present.md5())) {
+    private static void checkExpected(Precondition condition, @Nullable ConfigEntry present) {
+        if (condition.holdsFor(present)) {
             return;
         }
-        if (!MD5_OR_EMPTY.matcher(md5).matches()) {
-            throw Drafts.invalid(
-                    "expectedMd5", UntrustedText.sanitize(md5), "32 lower-case hexadecimal digits, or empty for none");
+        if (condition instanceof Precondition.Md5 exact) {
+            if (!MD5.matcher(exact.md5()).matches()) {
+                throw Drafts.invalid(
+                        "expectedMd5",
+                        UntrustedText.sanitize(exact.md5()),
+                        "32 lower-case hexadecimal digits, or empty for none");
+            }
+            throw conflict(present == null ? "absent" : "has another text", "the MD5 " + exact.md5());
         }
-        String found = present == null ? "absent" : md5.isEmpty() ? "exists" : "has another text";
-        throw Fault.CONFLICT.error(
-                ErrorCode.ILLEGAL_STATE, found + " (expected: " + (md5.isEmpty() ? "absent" : "the MD5 " + md5) + ")");
+        throw condition instanceof Precondition.Absent
+                ? conflict("exists", "absent")
+                : conflict("has another text", "that of casMd5");
+    }
+
+    private static RegistryException conflict(String found, String expected) {
+        return Fault.CONFLICT.error(ErrorCode.ILLEGAL_STATE, found + " (expected: " + expected + ")");
     }
 
     private static Outcome outcome(ConfigKey key, PersistentState state, @Nullable ConfigEntry after) {

@@ -12,7 +12,7 @@ import io.registry.server.core.model.config.ConfigTexts;
 import io.registry.server.core.model.config.ConfigVersion;
 import io.registry.server.core.model.config.GrayClient;
 import io.registry.server.core.model.config.GrayRelease;
-import io.registry.server.core.model.config.WriteContext;
+import io.registry.server.core.model.config.Precondition;
 import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.ConfigCommand;
 import io.registry.server.core.persistent.PersistentLog;
@@ -174,7 +174,8 @@ public final class ConfigOperator {
     }
 
     /** Runs a publication for a caller that must not block, since the check of its text may. */
-    public <T> CompletionStage<T> offload(Draft draft, String expectedMd5, Supplier<CompletionStage<T>> publication) {
+    public <T> CompletionStage<T> offload(
+            Draft draft, Precondition condition, Supplier<CompletionStage<T>> publication) {
         // What the caller sent is not validated yet, so any part of it may be long.
         int chars = Stream.concat(
                         Stream.of(
@@ -183,7 +184,7 @@ public final class ConfigOperator {
                                 draft.encryptedDataKey(),
                                 draft.application(),
                                 draft.description(),
-                                expectedMd5),
+                                condition instanceof Precondition.Md5OrAbsent cas ? cas.md5() : null),
                         Stream.ofNullable(draft.tags()).flatMap(List::stream))
                 .filter(Objects::nonNull)
                 .mapToInt(String::length)
@@ -340,18 +341,17 @@ public final class ConfigOperator {
     /**
      * Creates or edits an entry. A publication that changes nothing succeeds and adds no version.
      *
-     * @param replaces the expected MD5 of the current text; empty for an unconditional write
-     * @return fails with {@code ILLEGAL_STATE} and {@link #CAS_FAILED} if the MD5 differs
+     * @return fails with {@code ILLEGAL_STATE} and {@link #CAS_FAILED} if the condition does not hold
      */
-    public CompletionStage<@Nullable Void> publish(Origin origin, ConfigKey key, Draft draft, String replaces) {
-        return publish(origin, key, draft, replaces, "");
+    public CompletionStage<@Nullable Void> publish(
+            Origin origin, ConfigKey key, Draft draft, Precondition.Cas condition) {
+        return publish(origin, key, draft, condition, "");
     }
 
     /** Like the other form, with the application for a new entry whose draft names none. */
     public CompletionStage<@Nullable Void> publish(
-            Origin origin, ConfigKey key, Draft draft, String replaces, String defaultApplication) {
+            Origin origin, ConfigKey key, Draft draft, Precondition.Cas condition, String defaultApplication) {
         ConfigEdit edit = admitted(key, draft, defaultApplication);
-        String condition = replaces.isBlank() ? null : replaces;
         return log.propose(
                         new ConfigCommand.PublishConfig(key, edit, condition, history.context(origin, draft.message())))
                 .thenAccept(ConfigOperator::checkNoConflict);
@@ -509,22 +509,18 @@ public final class ConfigOperator {
 
     /** Removes an entry. If it is {@linkplain #isLost lost}, its listeners learn that it is deleted. */
     public CompletionStage<@Nullable Void> remove(Origin origin, ConfigKey key) {
-        return remove(origin, key, "", "");
+        return remove(origin, key, Precondition.ANY, "");
     }
 
     /**
      * Removes an entry with its gray releases.
      *
-     * @param expectedMd5 that of the present text; empty for an unconditional write
      * @param message as in a {@link Draft}
-     * @return fails like a publication if the text has another MD5
+     * @return fails like a publication if the condition does not hold
      */
-    public CompletionStage<@Nullable Void> remove(Origin origin, ConfigKey key, String expectedMd5, String message) {
-        WriteContext context = history.context(origin, message);
-        return log.propose(
-                        expectedMd5.isBlank()
-                                ? new ConfigCommand.DeleteConfig(key, context)
-                                : new ConfigCommand.DeleteConfigIf(key, expectedMd5, context))
+    public CompletionStage<@Nullable Void> remove(
+            Origin origin, ConfigKey key, Precondition.Cas condition, String message) {
+        return log.propose(new ConfigCommand.DeleteConfig(key, condition, history.context(origin, message)))
                 .thenAccept(ConfigOperator::checkNoConflict);
     }
 }

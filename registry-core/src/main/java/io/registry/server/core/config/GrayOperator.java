@@ -11,6 +11,7 @@ import io.registry.server.core.model.config.ConfigTexts;
 import io.registry.server.core.model.config.GrayRelease;
 import io.registry.server.core.model.config.GrayReleases;
 import io.registry.server.core.model.config.GrayRule;
+import io.registry.server.core.model.config.Precondition;
 import io.registry.server.core.model.config.WriteContext;
 import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.ConfigCommand;
@@ -37,9 +38,6 @@ public final class GrayOperator {
     public static final class TooManyReleases extends Exception {
         private static final long serialVersionUID = 1L;
     }
-
-    /** Asks a promotion for its default condition, like null. */
-    public static final String UNEDITED = "unedited";
 
     private final PersistentStore store;
     private final PersistentLog log;
@@ -76,7 +74,7 @@ public final class GrayOperator {
      * Starts or changes a release. Its type is that of the entry, if there is one.
      *
      * @param rule null to keep that of the release; likewise {@code draft.text()}
-     * @param replaces the expected MD5 of the release's text, if it has one; empty for an unconditional write
+     * @param condition on the release
      * @return fails with {@code NOT_FOUND} if something is to be kept and the release does not exist
      */
     public CompletionStage<@Nullable Void> publish(
@@ -85,7 +83,7 @@ public final class GrayOperator {
             String name,
             @Nullable GrayRule rule,
             ConfigOperator.Draft draft,
-            String replaces) {
+            Precondition.Cas condition) {
         GrayRules.name(name);
         ConfigTexts texts = store.state().texts(key);
         ConfigEdit edit =
@@ -94,11 +92,10 @@ public final class GrayOperator {
             configuration.admit(1);
         }
         WriteContext context = configuration.history().context(origin, draft.message());
-        return log.propose(new ConfigCommand.PublishGray(
-                        key, name, rule, edit, replaces.isBlank() ? null : replaces, context))
+        return log.propose(new ConfigCommand.PublishGray(key, name, rule, edit, condition, context))
                 .thenAccept(result -> {
                     if (result == CommandResult.CONFLICT
-                            && (replaces.isBlank()
+                            && (condition instanceof Precondition.Any
                                     || store.state().gray().of(key).isFullFor(name))) {
                         RegistryException refusal = Fault.RELEASES_FULL.on(
                                 Drafts.invalid(
@@ -115,11 +112,11 @@ public final class GrayOperator {
 
     /** Starts or changes a release as Nacos's calls do, which always give rule and text. */
     public CompletionStage<@Nullable Void> publish(
-            Origin origin, ConfigKey key, GrayRule rule, ConfigOperator.Draft draft, String replaces) {
+            Origin origin, ConfigKey key, GrayRule rule, ConfigOperator.Draft draft, Precondition.Cas condition) {
         if (draft.text() == null) {
             configuration.check(draft);
         }
-        return publish(origin, key, rule.name(), rule, draft, replaces);
+        return publish(origin, key, rule.name(), rule, draft, condition);
     }
 
     private ConfigEdit checked(ConfigTexts texts, String name, ConfigOperator.Draft draft) {
@@ -141,48 +138,48 @@ public final class GrayOperator {
     /**
      * Ends a release, so that its clients get what they would get without it.
      *
-     * @param grayMd5 that of the release's text; empty for an unconditional write
+     * @param condition on the release
      * @return fails with {@code NOT_FOUND} if the release does not exist
      */
     public CompletionStage<@Nullable Void> stop(
-            Origin origin, ConfigKey key, String name, String grayMd5, String message) {
-        return proposeStop(origin, key, GrayRules.name(name), grayMd5, message)
+            Origin origin, ConfigKey key, String name, Precondition.Cas condition, String message) {
+        return proposeStop(origin, key, GrayRules.name(name), condition, message)
                 .thenAccept(result -> checkDone(result, key, name));
     }
 
     /** Ends the first of some releases that exists, as Nacos's calls do. */
     public CompletionStage<@Nullable Void> stopIfPresent(
-            Origin origin, ConfigKey key, List<String> names, String grayMd5, String message) {
+            Origin origin, ConfigKey key, List<String> names, Precondition.Cas condition, String message) {
         return log.whenCurrent(() -> {
                     GrayReleases releases = store.state().gray().of(key);
                     String name = names.stream()
                             .filter(each -> releases.named(each) != null)
                             .findFirst()
                             .orElse(names.get(0));
-                    return proposeStop(origin, key, name, grayMd5, message);
+                    return proposeStop(origin, key, name, condition, message);
                 })
                 .thenAccept(ConfigOperator::checkNoConflict);
     }
 
     private CompletionStage<CommandResult> proposeStop(
-            Origin origin, ConfigKey key, String name, String grayMd5, String message) {
+            Origin origin, ConfigKey key, String name, Precondition.Cas condition, String message) {
         return log.propose(new ConfigCommand.StopGray(
-                key,
-                name,
-                grayMd5.isBlank() ? null : grayMd5,
-                configuration.history().context(origin, message)));
+                key, name, condition, configuration.history().context(origin, message)));
     }
 
     /**
-     * Makes the text of a release everybody's, and ends the release. With {@code grayMd5}, a repetition succeeds too.
+     * Makes the text of a release everybody's, and ends the release. With the release's MD5, a repetition succeeds too.
      *
-     * @param grayMd5 that of the release's text; empty for the one that it has now
-     * @param plainMd5 that of the plain text, or empty for an absent entry; null or {@link #UNEDITED} for the text
-     *     with which the release began
+     * @param ofBase without a condition, the base content must be the one with which the release began
      * @return fails with {@code NOT_FOUND} if the release does not exist
      */
     public CompletionStage<@Nullable Void> promote(
-            Origin origin, ConfigKey key, String name, String grayMd5, @Nullable String plainMd5, String message) {
+            Origin origin,
+            ConfigKey key,
+            String name,
+            Precondition.Cas ofRelease,
+            Precondition.Exact ofBase,
+            String message) {
         GrayRules.name(name);
         WriteContext context = configuration.history().context(origin, message);
         return log.whenCurrent(() -> {
@@ -192,9 +189,11 @@ public final class GrayOperator {
                     if (release == null) {
                         return CompletableFuture.completedFuture(CommandResult.ABSENT);
                     }
-                    String md5 = grayMd5.isBlank() ? release.entry().md5() : grayMd5;
-                    String replaced =
-                            plainMd5 == null || plainMd5.equals(UNEDITED) ? uneditedMd5(state, key, release) : plainMd5;
+                    String md5 = ofRelease instanceof Precondition.Md5OrAbsent cas
+                            ? cas.md5()
+                            : release.entry().md5();
+                    Precondition.Exact replaced =
+                            ofBase instanceof Precondition.Any ? unedited(state, key, release) : ofBase;
                     var command = new ConfigCommand.PromoteGray(key, name, md5, replaced, context);
                     // The type of the entry may have changed since the text was checked.
                     ConfigEntry promoted = release.promoted(texts.plain());
@@ -206,7 +205,7 @@ public final class GrayOperator {
                     ConfigEntry plain = store.state().configuration().get(key);
                     if (result != CommandResult.ABSENT
                             || plain == null
-                            || !plain.md5().equals(grayMd5)) {
+                            || !ofRelease.equals(new Precondition.Md5OrAbsent(plain.md5()))) {
                         checkDone(result, key, name);
                     }
                 });
@@ -223,15 +222,14 @@ public final class GrayOperator {
     }
 
     /** As the command's condition, the result also protects an edit that is still on its way. */
-    private static String uneditedMd5(PersistentState state, ConfigKey key, GrayRelease release) {
+    private static Precondition.Exact unedited(PersistentState state, ConfigKey key, GrayRelease release) {
         if (replacesEdit(state, key, release)) {
             throw Fault.EDITED_SINCE_RELEASE.error(
                     ErrorCode.ILLEGAL_STATE,
                     key + ": edited after the release began, so nothing was promoted (expected: casMd5 with the MD5 of"
                             + " the base text, once the text of the release includes that edit)");
         }
-        ConfigEntry plain = state.configuration().get(key);
-        return plain == null ? "" : plain.md5();
+        return Precondition.of(state.configuration().get(key));
     }
 
     private static void checkDone(CommandResult result, ConfigKey key, String name) {

@@ -12,6 +12,7 @@ import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigVersion;
 import io.registry.server.core.model.config.GrayRelease;
 import io.registry.server.core.model.config.HistoryRules;
+import io.registry.server.core.model.config.Precondition;
 import io.registry.server.core.model.config.TwoWrites;
 import io.registry.server.core.model.config.WriteContext;
 import io.registry.server.core.persistent.CommandResult;
@@ -196,11 +197,10 @@ public final class HistoryOperator {
      * Stores the entry of a {@linkplain #restorable version} again, with its type, application, description and tags. That
      * works even if the version has left the history since. A text from before the entry's encryption is encrypted.
      *
-     * @param expectedMd5 that of the present text, or empty for an absent entry; null for an unconditional write
-     * @return fails like a publication if the MD5 differs
+     * @return fails like a publication if the condition does not hold
      */
     public CompletionStage<@Nullable Void> rollBack(
-            Origin origin, ConfigVersion version, @Nullable String expectedMd5, String message) {
+            Origin origin, ConfigVersion version, Precondition.Exact condition, String message) {
         ConfigKey key = version.key();
         return log.whenCurrent(() -> {
                     PersistentState state = store.state();
@@ -209,13 +209,15 @@ public final class HistoryOperator {
                     WriteContext context = context(origin, message);
                     ConfigEdit edit = edit(state, version);
                     if (edit == null) {
-                        return log.propose(new ConfigCommand.RollBackConfig(key, version.id(), expectedMd5, context));
+                        return log.propose(new ConfigCommand.RollBackConfig(key, version.id(), condition, context));
                     }
-                    // An absent entry would pass the condition of a publication.
-                    if (present == null && expectedMd5 != null && !expectedMd5.isEmpty()) {
+                    if (!condition.holdsFor(present)) {
                         return CompletableFuture.completedFuture(CommandResult.CONFLICT);
                     }
-                    return log.propose(new ConfigCommand.PublishConfig(key, edit, expectedMd5, context));
+                    Precondition.Cas cas = condition instanceof Precondition.Md5 exact
+                            ? new Precondition.Md5OrAbsent(exact.md5())
+                            : (Precondition.Cas) condition;
+                    return log.propose(new ConfigCommand.PublishConfig(key, edit, cas, context));
                 })
                 .thenAccept(result -> {
                     if (result == CommandResult.ABSENT) {

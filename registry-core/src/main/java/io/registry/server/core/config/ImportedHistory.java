@@ -7,6 +7,7 @@ import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigHistory;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigVersion;
+import io.registry.server.core.model.config.Precondition;
 import io.registry.server.core.model.config.WriteContext;
 import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.ConfigCommand;
@@ -110,9 +111,8 @@ final class ImportedHistory {
     /** The text is that of the newest version's change. Without such a version it gets one, like any publication. */
     private PersistentCommand creation(ConfigKey key, ConfigEdit edit, WriteContext context) {
         ConfigVersion newest = store.state().history().newest(key);
-        String noText = "";
         return newest != null && lives(newest)
-                ? new ConfigCommand.PutConfig(key, edit.applyTo(null, context).writtenBy(newest), noText)
-                : new ConfigCommand.PublishConfig(key, edit, noText, context);
+                ? new ConfigCommand.PutConfig(key, edit.applyTo(null, context).writtenBy(newest), Precondition.ABSENT)
+                : new ConfigCommand.PublishConfig(key, edit, Precondition.ABSENT, context);
     }
 }

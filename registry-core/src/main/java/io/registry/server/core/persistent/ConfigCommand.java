@@ -10,6 +10,7 @@ import io.registry.server.core.model.config.GrayRelease;
 import io.registry.server.core.model.config.GrayReleases;
 import io.registry.server.core.model.config.GrayRule;
 import io.registry.server.core.model.config.HistoryRules;
+import io.registry.server.core.model.config.Precondition;
 import io.registry.server.core.model.config.WriteContext;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -38,18 +39,12 @@ public sealed interface ConfigCommand extends PersistentCommand {
         ConfigKey key();
     }
 
-    /**
-     * Creates or replaces a configuration entry without a version, as a restore does.
-     *
-     * @param replaces the expected MD5 of an existing entry; null for an unconditional write. A missing entry is always
-     *     created
-     */
-    record PutConfig(
-            ConfigKey key, ConfigEntry entry, @Nullable String replaces) implements ConfigCommand {
+    /** Creates or replaces a configuration entry without a version, as a restore does. */
+    record PutConfig(ConfigKey key, ConfigEntry entry, Precondition.Cas condition) implements ConfigCommand {
         @Override
         public PersistentChange applyTo(StateEditor editor) {
             ConfigEntry before = editor.state().configuration().get(key);
-            if (before != null && replaces != null && !before.md5().equals(replaces)) {
+            if (!condition.holdsFor(before)) {
                 return editor.conflict();
             }
             return editor.setConfig(key, before == null ? entry : entry.replacing(before));
@@ -67,18 +62,18 @@ public sealed interface ConfigCommand extends PersistentCommand {
     /**
      * Creates or edits a configuration entry, and records a version. An edit that changes nothing records none.
      *
-     * @param replaces as in {@link PutConfig}; it must hold even if the edit changes nothing
+     * @param condition must hold even if the edit changes nothing
      */
-    record PublishConfig(
-            ConfigKey key, ConfigEdit edit, @Nullable String replaces, WriteContext context) implements OfEntry {
+    record PublishConfig(ConfigKey key, ConfigEdit edit, Precondition.Cas condition, WriteContext context)
+            implements OfEntry {
         @Override
         public PersistentChange applyTo(StateEditor editor) {
             ConfigEntry before = editor.state().configuration().get(key);
             // A client that edits the gray text which it has read must not make that everybody's.
-            if (replaces != null
-                    && (before == null
-                            ? editor.state().gray().of(key).hasText(replaces)
-                            : !before.md5().equals(replaces))) {
+            if (!condition.holdsFor(before)
+                    || before == null
+                            && condition instanceof Precondition.Md5OrAbsent cas
+                            && editor.state().gray().of(key).hasText(cas.md5())) {
                 return editor.conflict();
             }
             return editor.changeConfig(key, edit.applyTo(before, context), context);
@@ -104,9 +99,16 @@ public sealed interface ConfigCommand extends PersistentCommand {
     }
 
     /** Removes a configuration entry and its gray releases, and records their versions. An absent one gets a tombstone. */
-    record DeleteConfig(ConfigKey key, WriteContext context) implements OfEntry {
+    record DeleteConfig(ConfigKey key, Precondition.Cas condition, WriteContext context) implements OfEntry {
+        public DeleteConfig(ConfigKey key, WriteContext context) {
+            this(key, Precondition.ANY, context);
+        }
+
         @Override
         public PersistentChange applyTo(StateEditor editor) {
+            if (!condition.holdsFor(editor.state().configuration().get(key))) {
+                return editor.conflict();
+            }
             if (editor.state().texts(key).isAbsent()) {
                 editor.absent();
             }
@@ -114,32 +116,16 @@ public sealed interface ConfigCommand extends PersistentCommand {
         }
     }
 
-    /** Like {@link DeleteConfig}, unless the entry's text has another MD5. */
-    record DeleteConfigIf(ConfigKey key, String expectedMd5, WriteContext context) implements OfEntry {
-        @Override
-        public PersistentChange applyTo(StateEditor editor) {
-            ConfigEntry before = editor.state().configuration().get(key);
-            return before == null || before.md5().equals(expectedMd5)
-                    ? new DeleteConfig(key, context).applyTo(editor)
-                    : editor.conflict();
-        }
-    }
-
-    /**
-     * Stores the entry of one of its versions again, and records a version.
-     *
-     * @param expectedMd5 that of the present text, or empty for an absent entry; null for an unconditional write
-     */
-    record RollBackConfig(
-            ConfigKey key, long versionId, @Nullable String expectedMd5, WriteContext context) implements OfEntry {
+    /** Stores the entry of one of its versions again, and records a version. */
+    record RollBackConfig(ConfigKey key, long versionId, Precondition.Exact condition, WriteContext context)
+            implements OfEntry {
         @Override
         public PersistentChange applyTo(StateEditor editor) {
             ConfigVersion version = editor.state().history().version(versionId);
             if (version == null || !version.key().equals(key) || version.gray() != null) {
                 return editor.absent();
             }
-            ConfigEntry before = editor.state().configuration().get(key);
-            if (expectedMd5 != null && !expectedMd5.equals(before == null ? "" : before.md5())) {
+            if (!condition.holdsFor(editor.state().configuration().get(key))) {
                 return editor.conflict();
             }
             return editor.changeConfig(key, version.entry(), context);
@@ -229,14 +215,14 @@ public sealed interface ConfigCommand extends PersistentCommand {
      * Starts or changes a gray release, and records a version. One too many is a conflict.
      *
      * @param rule null to keep that of the release, which must then exist; likewise {@code edit}
-     * @param replaces the expected MD5 of the release's text, if it has one; null for an unconditional write
+     * @param condition on the release
      */
     record PublishGray(
             ConfigKey key,
             String name,
             @Nullable GrayRule rule,
             @Nullable ConfigEdit edit,
-            @Nullable String replaces,
+            Precondition.Cas condition,
             WriteContext context)
             implements OfEntry {
         @Override
@@ -256,7 +242,7 @@ public sealed interface ConfigCommand extends PersistentCommand {
                         ? editor.conflict()
                         : editor.changeGray(key, name, new GrayRelease(rule, edit.applyTo(null, context)), context);
             }
-            if (replaces != null && !replaces.equals(before.entry().md5())) {
+            if (!condition.holdsFor(before.entry())) {
                 return editor.conflict();
             }
             ConfigEntry content = edit == null ? before.entry() : edit.applyTo(before.entry(), context);
@@ -264,19 +250,15 @@ public sealed interface ConfigCommand extends PersistentCommand {
         }
     }
 
-    /**
-     * Ends a gray release, and records a version.
-     *
-     * @param grayMd5 that of the release's text; null for an unconditional write
-     */
-    record StopGray(ConfigKey key, String name, @Nullable String grayMd5, WriteContext context) implements OfEntry {
+    /** Ends a gray release that meets the condition, and records a version. */
+    record StopGray(ConfigKey key, String name, Precondition.Cas condition, WriteContext context) implements OfEntry {
         @Override
         public PersistentChange applyTo(StateEditor editor) {
             GrayRelease release = editor.state().gray().of(key).named(name);
             if (release == null) {
                 return editor.absent();
             }
-            return grayMd5 == null || grayMd5.equals(release.entry().md5())
+            return condition.holdsFor(release.entry())
                     ? editor.changeGray(key, name, null, context)
                     : editor.conflict();
         }
@@ -285,14 +267,10 @@ public sealed interface ConfigCommand extends PersistentCommand {
     /**
      * Makes the text of a gray release the plain one and ends the release, in one step. Records a version of each.
      *
-     * @param plainMd5 as in {@link RollBackConfig}
+     * @param condition on the base content
      */
-    record PromoteGray(
-            ConfigKey key,
-            String name,
-            String grayMd5,
-            @Nullable String plainMd5,
-            WriteContext context) implements OfEntry {
+    record PromoteGray(ConfigKey key, String name, String grayMd5, Precondition.Exact condition, WriteContext context)
+            implements OfEntry {
         @Override
         public PersistentChange applyTo(StateEditor editor) {
             ConfigTexts texts = editor.state().texts(key);
@@ -301,8 +279,7 @@ public sealed interface ConfigCommand extends PersistentCommand {
                 return editor.absent();
             }
             ConfigEntry plain = texts.plain();
-            if (!grayMd5.equals(release.entry().md5())
-                    || plainMd5 != null && !plainMd5.equals(plain == null ? "" : plain.md5())) {
+            if (!grayMd5.equals(release.entry().md5()) || !condition.holdsFor(plain)) {
                 return editor.conflict();
             }
             editor.changeGray(key, name, null, context);

@@ -15,10 +15,10 @@ import io.registry.server.core.model.config.GrayReleases;
 import io.registry.server.core.model.config.GrayRule;
 import io.registry.server.core.model.config.HistoryMarks;
 import io.registry.server.core.model.config.HistoryRules;
+import io.registry.server.core.model.config.Precondition;
 import io.registry.server.core.model.config.WriteContext;
 import io.registry.server.core.persistent.ConfigCommand.ChangeConfigs;
 import io.registry.server.core.persistent.ConfigCommand.DeleteConfig;
-import io.registry.server.core.persistent.ConfigCommand.DeleteConfigIf;
 import io.registry.server.core.persistent.ConfigCommand.DescribeConfig;
 import io.registry.server.core.persistent.ConfigCommand.PromoteGray;
 import io.registry.server.core.persistent.ConfigCommand.PublishConfig;
@@ -38,6 +38,7 @@ import io.registry.server.schema.PersistentProto.Entry.CommandCase;
 import io.registry.server.schema.PersistentProto.Record.ContentCase;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.pcollections.TreePMap;
 
@@ -56,7 +57,7 @@ public final class ConfigStorage {
                             out.getConfigBuilder().setKey(toMessage(key)).setEntry(toMessage(entry)))
             .inMap(PersistentState::configuration, (state, entries) -> state.configuration = entries)
             .sized(ConfigBytes::config)
-            .restoredBy((key, entry) -> Stream.of(new PutConfig(key, entry, null)))
+            .restoredBy((key, entry) -> Stream.of(new PutConfig(key, entry, Precondition.ANY)))
             .replacesIf((saved, present) -> present.md5().equals(saved.md5())
                     && (present.description().isEmpty() || present.description().equals(saved.description()))
                     && saved.tags().containsAll(present.tags()))
@@ -130,16 +131,14 @@ public final class ConfigStorage {
                         var message = out.getPutConfigBuilder()
                                 .setKey(toMessage(put.key()))
                                 .setEntry(toMessage(put.entry()));
-                        if (put.replaces() != null) {
-                            message.setReplaces(put.replaces());
-                        }
+                        write(put.condition(), message::setReplaces);
                     })
                     .read(in -> {
                         var put = in.getPutConfig();
                         return new PutConfig(
                                 fromMessage(put.getKey()),
                                 fromMessage(put.getEntry()),
-                                put.hasReplaces() ? put.getReplaces() : null);
+                                cas(put.hasReplaces(), put.getReplaces()));
                     }),
             command(RemoveConfig.class, CommandCase.REMOVE_CONFIG)
                     .written((remove, out) -> out.getRemoveConfigBuilder().setKey(toMessage(remove.key())))
@@ -151,16 +150,14 @@ public final class ConfigStorage {
                                 .setKey(toMessage(publish.key()))
                                 .setEdit(toMessage(publish.edit()))
                                 .setStamp(toMessage(publish.context()));
-                        if (publish.replaces() != null) {
-                            message.setReplaces(publish.replaces());
-                        }
+                        write(publish.condition(), message::setReplaces);
                     })
                     .read(in -> {
                         var publish = in.getPublishConfig();
                         return new PublishConfig(
                                 fromMessage(publish.getKey()),
                                 fromMessage(publish.getEdit()),
-                                publish.hasReplaces() ? publish.getReplaces() : null,
+                                cas(publish.hasReplaces(), publish.getReplaces()),
                                 fromMessage(publish.getStamp()));
                     }),
             command(DescribeConfig.class, CommandCase.DESCRIBE_CONFIG)
@@ -186,32 +183,33 @@ public final class ConfigStorage {
                                 fromMessage(describe.getStamp()));
                     }),
             command(DeleteConfig.class, CommandCase.DELETE_CONFIG)
-                    .written((delete, out) -> out.getDeleteConfigBuilder()
-                            .setKey(toMessage(delete.key()))
-                            .setStamp(toMessage(delete.context())))
-                    .read(ConfigStorage::readDeletion),
-            command(DeleteConfigIf.class, CommandCase.DELETE_CONFIG)
-                    .written((delete, out) -> out.getDeleteConfigBuilder()
-                            .setKey(toMessage(delete.key()))
-                            .setStamp(toMessage(delete.context()))
-                            .setExpectedMd5(delete.expectedMd5()))
-                    .read(ConfigStorage::readDeletion),
+                    .written((delete, out) -> {
+                        var message = out.getDeleteConfigBuilder()
+                                .setKey(toMessage(delete.key()))
+                                .setStamp(toMessage(delete.context()));
+                        write(delete.condition(), message::setExpectedMd5);
+                    })
+                    .read(in -> {
+                        var delete = in.getDeleteConfig();
+                        return new DeleteConfig(
+                                fromMessage(delete.getKey()),
+                                cas(delete.hasExpectedMd5(), delete.getExpectedMd5()),
+                                fromMessage(delete.getStamp()));
+                    }),
             command(RollBackConfig.class, CommandCase.ROLL_BACK_CONFIG)
                     .written((back, out) -> {
                         var message = out.getRollBackConfigBuilder()
                                 .setKey(toMessage(back.key()))
                                 .setVersionId(back.versionId())
                                 .setStamp(toMessage(back.context()));
-                        if (back.expectedMd5() != null) {
-                            message.setExpectedMd5(back.expectedMd5());
-                        }
+                        write(back.condition(), message::setExpectedMd5);
                     })
                     .read(in -> {
                         var back = in.getRollBackConfig();
                         return new RollBackConfig(
                                 fromMessage(back.getKey()),
                                 back.getVersionId(),
-                                back.hasExpectedMd5() ? back.getExpectedMd5() : null,
+                                Precondition.ofExpectedMd5(back.hasExpectedMd5() ? back.getExpectedMd5() : null),
                                 fromMessage(back.getStamp()));
                     }),
             command(RewindNamespace.class, CommandCase.REWIND_NAMESPACE)
@@ -269,9 +267,7 @@ public final class ConfigStorage {
                         if (publish.edit() != null) {
                             message.setEdit(toMessage(publish.edit()));
                         }
-                        if (publish.replaces() != null) {
-                            message.setReplaces(publish.replaces());
-                        }
+                        write(publish.condition(), message::setReplaces);
                     })
                     .read(in -> {
                         var publish = in.getPublishGray();
@@ -280,7 +276,7 @@ public final class ConfigStorage {
                                 publish.getName(),
                                 publish.hasRule() ? fromMessage(publish.getRule()) : null,
                                 publish.hasEdit() ? fromMessage(publish.getEdit()) : null,
-                                publish.hasReplaces() ? publish.getReplaces() : null,
+                                cas(publish.hasReplaces(), publish.getReplaces()),
                                 fromMessage(publish.getStamp()));
                     }),
             command(StopGray.class, CommandCase.STOP_GRAY)
@@ -289,16 +285,14 @@ public final class ConfigStorage {
                                 .setKey(toMessage(stop.key()))
                                 .setName(stop.name())
                                 .setStamp(toMessage(stop.context()));
-                        if (stop.grayMd5() != null) {
-                            message.setGrayMd5(stop.grayMd5());
-                        }
+                        write(stop.condition(), message::setGrayMd5);
                     })
                     .read(in -> {
                         var stop = in.getStopGray();
                         return new StopGray(
                                 fromMessage(stop.getKey()),
                                 stop.getName(),
-                                stop.hasGrayMd5() ? stop.getGrayMd5() : null,
+                                cas(stop.hasGrayMd5(), stop.getGrayMd5()),
                                 fromMessage(stop.getStamp()));
                     }),
             command(PromoteGray.class, CommandCase.PROMOTE_GRAY)
@@ -308,9 +302,7 @@ public final class ConfigStorage {
                                 .setName(promote.name())
                                 .setGrayMd5(promote.grayMd5())
                                 .setStamp(toMessage(promote.context()));
-                        if (promote.plainMd5() != null) {
-                            message.setPlainMd5(promote.plainMd5());
-                        }
+                        write(promote.condition(), message::setPlainMd5);
                     })
                     .read(in -> {
                         var promote = in.getPromoteGray();
@@ -318,7 +310,7 @@ public final class ConfigStorage {
                                 fromMessage(promote.getKey()),
                                 promote.getName(),
                                 promote.getGrayMd5(),
-                                promote.hasPlainMd5() ? promote.getPlainMd5() : null,
+                                Precondition.ofExpectedMd5(promote.hasPlainMd5() ? promote.getPlainMd5() : null),
                                 fromMessage(promote.getStamp()));
                     }),
             command(RestoreGray.class, CommandCase.RESTORE_GRAY)
@@ -344,14 +336,19 @@ public final class ConfigStorage {
                 : Stream.concat(running, Stream.of(GRAY_ENDS.record(key, releases.changedMillis())));
     }
 
-    /** Both commands share one field of the log entry. */
-    private static PersistentCommand readDeletion(PersistentProto.Entry in) {
-        var delete = in.getDeleteConfig();
-        ConfigKey key = fromMessage(delete.getKey());
-        WriteContext context = fromMessage(delete.getStamp());
-        return delete.hasExpectedMd5()
-                ? new DeleteConfigIf(key, delete.getExpectedMd5(), context)
-                : new DeleteConfig(key, context);
+    /** A condition is an optional MD5, which is empty for an absent entry. */
+    private static void write(Precondition condition, Consumer<String> field) {
+        if (condition instanceof Precondition.Md5 exact) {
+            field.accept(exact.md5());
+        } else if (condition instanceof Precondition.Md5OrAbsent cas) {
+            field.accept(cas.md5());
+        } else if (condition instanceof Precondition.Absent) {
+            field.accept("");
+        }
+    }
+
+    private static Precondition.Cas cas(boolean stored, String md5) {
+        return !stored ? Precondition.ANY : md5.isEmpty() ? Precondition.ABSENT : new Precondition.Md5OrAbsent(md5);
     }
 
     private static PersistentProto.ConfigKey toMessage(ConfigKey key) {

@@ -14,6 +14,7 @@ import io.registry.server.core.model.config.ConfigChange;
 import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigVersion;
+import io.registry.server.core.model.config.Precondition;
 import io.registry.server.core.persistent.BoundedLog;
 import io.registry.server.core.persistent.CommandCodec;
 import io.registry.server.core.persistent.CommandResult;
@@ -126,7 +127,7 @@ class ChangeSetsTest {
         Map<ConfigKey, @Nullable String> texts = new HashMap<>();
         if (random.nextInt(4) == 0) {
             texts.put(keys.get(0), text);
-            var single = configuration.publish(ALICE, keys.get(0), draft(text), "");
+            var single = configuration.publish(ALICE, keys.get(0), draft(text), Precondition.ANY);
             return new Pending(
                     List.of(),
                     texts,
@@ -137,14 +138,14 @@ class ChangeSetsTest {
             List<ConfigVersion> versions = store.state().history().versions(key);
             int kind = random.nextInt(4);
             if (kind == 0) {
-                items.add(Item.delete(key, md5(key)));
+                items.add(Item.delete(key, Precondition.ofExpectedMd5(md5(key))));
                 texts.put(key, null);
             } else if (kind == 1 && !versions.isEmpty()) {
                 ConfigVersion version = versions.get(random.nextInt(versions.size()));
-                items.add(Item.restore(md5(key), version));
+                items.add(Item.restore(Precondition.ofExpectedMd5(md5(key)), version));
                 texts.put(key, version.entry().text());
             } else {
-                items.add(Item.put(key, md5(key), draft(text)));
+                items.add(Item.put(key, Precondition.ofExpectedMd5(md5(key)), draft(text)));
                 texts.put(key, text);
             }
         }
@@ -154,7 +155,7 @@ class ChangeSetsTest {
     /** Returns whether the write was refused. */
     private boolean commit(Proposal proposal, Pending write, Map<ConfigKey, @Nullable String> model) {
         List<ConfigKey> stale = write.items().stream()
-                .filter(item -> !md5(item.key()).equals(item.expectedMd5()))
+                .filter(item -> !Precondition.ofExpectedMd5(md5(item.key())).equals(item.condition()))
                 .map(Item::key)
                 .toList();
         List<ConfigKey> altered = write.texts().keySet().stream()
@@ -189,14 +190,18 @@ class ChangeSetsTest {
 
     @Test
     void aVersionThatTheHistoryHasDroppedIsRestoredWhole() {
-        write(Item.put(A, "", new ConfigOperator.Draft("{}", "json", "", "shop", "about", List.of("x"))));
+        write(Item.put(
+                A, Precondition.ABSENT, new ConfigOperator.Draft("{}", "json", "", "shop", "about", List.of("x"))));
         ConfigVersion first = store.state().history().versions(A).get(0);
         for (int i = 0; i < 3; i++) {
-            write(Item.put(A, md5(A), new ConfigOperator.Draft("a: " + i, "yaml", "", "", "", List.of())));
+            write(Item.put(
+                    A,
+                    Precondition.ofExpectedMd5(md5(A)),
+                    new ConfigOperator.Draft("a: " + i, "yaml", "", "", "", List.of())));
         }
         assertThat(store.state().history().version(first.id())).isNull();
 
-        write(Item.restore(md5(A), first));
+        write(Item.restore(Precondition.ofExpectedMd5(md5(A)), first));
 
         assertThat(first.entry().hasContentOf(Objects.requireNonNull(configuration.get(A))))
                 .isTrue();
@@ -204,7 +209,7 @@ class ChangeSetsTest {
 
     @Test
     void theVersionsOfARewindFormAChangeSet() {
-        write(Item.put(A, "", draft("a")), Item.put(B, "", draft("b")));
+        write(Item.put(A, Precondition.ABSENT, draft("a")), Item.put(B, Precondition.ABSENT, draft("b")));
 
         committed(configuration.history().rewind(ALICE, "", 0, null, true));
 
@@ -218,18 +223,19 @@ class ChangeSetsTest {
 
     @Test
     void theBoundsOfTheStoreApplyToTheSetAsAWhole() {
-        write(Item.put(A, "", draft("a")));
+        write(Item.put(A, Precondition.ABSENT, draft("a")));
         ChangeSets small =
                 operator(new BoundedLog(log, store, 10_000, () -> false), 1).changeSets();
-        Item large = Item.put(B, "", draft("b".repeat(20_000)));
+        Item large = Item.put(B, Precondition.ABSENT, draft("b".repeat(20_000)));
 
         assertThatThrownBy(() -> small.check(ALICE, new ChangeSet(List.of(large), "")))
                 .hasMessageContaining("configuration entries: 1 and 1 more");
-        var renamed = small.check(ALICE, new ChangeSet(List.of(large, Item.delete(A, md5(A))), ""));
+        var renamed = small.check(
+                ALICE, new ChangeSet(List.of(large, Item.delete(A, Precondition.ofExpectedMd5(md5(A)))), ""));
         assertThatThrownBy(() -> small.checkRoom(renamed)).hasMessageContaining("bytes of persistent state");
         assertThatThrownBy(() -> committed(small.apply(renamed))).hasMessageContaining("bytes of persistent state");
         assertThatThrownBy(() -> start(KEYS.stream()
-                        .map(key -> Item.put(key, null, draft("\u00e9".repeat(500_000))))
+                        .map(key -> Item.put(key, Precondition.ANY, draft("\u00e9".repeat(500_000))))
                         .toList()))
                 .hasMessageContaining("texts of 6000000 bytes (expected: at most 5242880");
         assertThat(proposals).isEmpty();

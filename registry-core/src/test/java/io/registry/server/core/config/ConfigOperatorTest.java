@@ -14,6 +14,7 @@ import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigVersion;
 import io.registry.server.core.model.config.GrayClient;
 import io.registry.server.core.model.config.GrayRule;
+import io.registry.server.core.model.config.Precondition;
 import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.ConfigCommand;
 import io.registry.server.core.persistent.FeatureLevel;
@@ -56,7 +57,7 @@ class ConfigOperatorTest {
     void publishKeepsOmittedFields() {
         publish(new ConfigOperator.Draft("a: 1", "YML", "", "shop", "about", List.of("x")), "");
         long id = entry().id();
-        await(configuration.publish(ALICE, KEY, text("a: 2"), "", "caller"));
+        await(configuration.publish(ALICE, KEY, text("a: 2"), Precondition.ANY, "caller"));
 
         assertThat(List.of(entry().type(), entry().application(), entry().description(), entry().tags()))
                 .containsExactly("yaml", "shop", "about", List.of("x"));
@@ -110,7 +111,7 @@ class ConfigOperatorTest {
     void aRestoredEntryGoesBackToItsExactText() {
         write(configuration, "good - 1padded 2good later");
 
-        await(history.rollBack(ALICE, history.versions(KEY).get(1), null, ""));
+        await(history.rollBack(ALICE, history.versions(KEY).get(1), Precondition.ANY, ""));
 
         assertThat(entry().text()).isEqualTo("good");
     }
@@ -118,11 +119,11 @@ class ConfigOperatorTest {
     @Test
     void aRollbackEncryptsATextFromBeforeTheEncryption() {
         ConfigKey key = new ConfigKey("", "G", "cipher-aes-a");
-        await(configuration.publish(ALICE, key, text("secret"), ""));
+        await(configuration.publish(ALICE, key, text("secret"), Precondition.ANY));
         ConfigOperator encrypting = operator(log, new Reversing());
-        await(encrypting.publish(ALICE, key, text("later"), ""));
+        await(encrypting.publish(ALICE, key, text("later"), Precondition.ANY));
 
-        await(encrypting.history().rollBack(ALICE, history.versions(key).get(0), null, ""));
+        await(encrypting.history().rollBack(ALICE, history.versions(key).get(0), Precondition.ANY, ""));
 
         assertThat(Objects.requireNonNull(configuration.get(key)).text()).isEqualTo("terces");
     }
@@ -132,12 +133,13 @@ class ConfigOperatorTest {
         store.apply(FeatureLevel.commit(FeatureLevel.SUPPORTED));
         ConfigKey key = new ConfigKey("", "G", "cipher-aes-a");
         ConfigKey added = new ConfigKey("", "G", "added");
-        await(configuration.publish(ALICE, key, text("secret"), ""));
+        await(configuration.publish(ALICE, key, text("secret"), Precondition.ANY));
         publish(text("good"), "");
         long then = entry().changedMillis();
         time.advance(Duration.ofSeconds(1));
         ConfigOperator encrypting = operator(log, new Reversing());
-        List.of(key, KEY, added).forEach(each -> await(encrypting.publish(ALICE, each, text("later"), "")));
+        List.of(key, KEY, added)
+                .forEach(each -> await(encrypting.publish(ALICE, each, text("later"), Precondition.ANY)));
 
         await(encrypting.history().rewind(ALICE, "", then, null, true));
 
@@ -172,7 +174,8 @@ class ConfigOperatorTest {
         write(member, "good 1P1");
         long between = time.wallMillis();
         write(member, "2-");
-        await(member.publish(ALICE, new ConfigKey("", "mapping", "com.example.Orders"), text("orders"), ""));
+        await(member.publish(
+                ALICE, new ConfigKey("", "mapping", "com.example.Orders"), text("orders"), Precondition.ANY));
 
         await(member.history().rewind(ALICE, "", between, null, true));
 
@@ -190,7 +193,10 @@ class ConfigOperatorTest {
             String message = text.equals(write) ? "" : Heal.message(write.charAt(0) - '0', "");
             ConfigOperator.Draft draft =
                     text(text.replace("P", "registry-rollback: ")).withMessage(message);
-            await(text.equals("-") ? member.remove(ALICE, KEY, "", message) : member.publish(ALICE, KEY, draft, ""));
+            await(
+                    text.equals("-")
+                            ? member.remove(ALICE, KEY, Precondition.ANY, message)
+                            : member.publish(ALICE, KEY, draft, Precondition.ANY));
         }
     }
 
@@ -203,9 +209,10 @@ class ConfigOperatorTest {
 
         assertThatThrownBy(() -> history.restorable(new ConfigKey("other", "G", "a"), version))
                 .hasMessageContaining("version: " + version);
-        assertThatThrownBy(() -> await(history.rollBack(ALICE, history.restorable(KEY, version), before.md5(), "")))
+        assertThatThrownBy(() -> await(history.rollBack(
+                        ALICE, history.restorable(KEY, version), new Precondition.Md5(before.md5()), "")))
                 .hasMessageContaining(ConfigOperator.CAS_FAILED);
-        await(history.rollBack(ALICE, history.restorable(KEY, version), "", ""));
+        await(history.rollBack(ALICE, history.restorable(KEY, version), Precondition.ABSENT, ""));
 
         assertThat(entry()).usingRecursiveComparison().ignoringFields("writeId").isEqualTo(before);
         assertThat(history.deleted("")).isEmpty();
@@ -272,9 +279,9 @@ class ConfigOperatorTest {
     void aRemovalCompares() {
         publish(text("one"), "");
 
-        assertThatThrownBy(() -> await(configuration.remove(ALICE, KEY, "other", "")))
+        assertThatThrownBy(() -> await(configuration.remove(ALICE, KEY, Precondition.ofCasMd5("other"), "")))
                 .hasMessageContaining(ConfigOperator.CAS_FAILED);
-        await(configuration.remove(ALICE, KEY, entry().md5(), ""));
+        await(configuration.remove(ALICE, KEY, Precondition.ofCasMd5(entry().md5()), ""));
 
         assertThat(configuration.get(KEY)).isNull();
     }
@@ -282,7 +289,8 @@ class ConfigOperatorTest {
     @Test
     void aRemovalComparesAgainWhenItIsApplied() {
         publish(text("one"), "");
-        PersistentCommand removal = new ConfigCommand.DeleteConfigIf(KEY, entry().md5(), history.context(ALICE));
+        PersistentCommand removal = new ConfigCommand.DeleteConfig(
+                KEY, new Precondition.Md5OrAbsent(entry().md5()), history.context(ALICE));
         publish(text("two"), "");
 
         assertThat(store.apply(removal).result()).isEqualTo(CommandResult.CONFLICT);
@@ -292,23 +300,24 @@ class ConfigOperatorTest {
     @Test
     void grayReleasesCountAsEntriesButAFullStoreStillChangesAndPromotesThem() {
         GrayOperator gray = configuration.gray();
-        await(configuration.publish(ALICE, KEY, text("plain"), ""));
+        await(configuration.publish(ALICE, KEY, text("plain"), Precondition.ANY));
         for (int i = 1; i < 10; i++) {
-            await(gray.publish(ALICE, KEY, percent("r" + i), text("gray"), ""));
+            await(gray.publish(ALICE, KEY, percent("r" + i), text("gray"), Precondition.ANY));
         }
         ConfigKey other = new ConfigKey("", "G", "b");
         String full = "configuration entries: 10 and 1 more (expected: at most 10)";
 
-        assertThatThrownBy(() -> await(gray.publish(ALICE, KEY, percent("more"), text("x"), "")))
+        assertThatThrownBy(() -> await(gray.publish(ALICE, KEY, percent("more"), text("x"), Precondition.ANY)))
                 .hasMessage(full);
-        assertThatThrownBy(() -> await(configuration.publish(ALICE, other, text("x"), "")))
+        assertThatThrownBy(() -> await(configuration.publish(ALICE, other, text("x"), Precondition.ANY)))
                 .hasMessage(full);
-        assertThatThrownBy(() -> await(gray.publish(ALICE, KEY, percent("r1"), text("x".repeat((2 << 20) + 1)), "")))
+        assertThatThrownBy(() -> await(
+                        gray.publish(ALICE, KEY, percent("r1"), text("x".repeat((2 << 20) + 1)), Precondition.ANY)))
                 .hasMessageContainingAll("content: ", "at most " + (2 << 20));
 
-        await(gray.publish(ALICE, KEY, percent("r1"), text("changed"), ""));
-        await(gray.promote(ALICE, KEY, "r1", "", null, ""));
-        await(configuration.publish(ALICE, other, text("x"), ""));
+        await(gray.publish(ALICE, KEY, percent("r1"), text("changed"), Precondition.ANY));
+        await(gray.promote(ALICE, KEY, "r1", Precondition.ANY, Precondition.ANY, ""));
+        await(configuration.publish(ALICE, other, text("x"), Precondition.ANY));
         assertThat(entry().text()).isEqualTo("changed");
     }
 
@@ -317,32 +326,38 @@ class ConfigOperatorTest {
     void aPromotionKeepsALaterEditWhateverTheClocksAndTheHistory(int level, int versions) {
         ConfigOperator behind = member(level, versions, 0);
         GrayOperator ahead = member(level, versions, 60_000).gray();
-        await(behind.publish(ALICE, KEY, text("old"), ""));
-        await(ahead.publish(ALICE, KEY, percent("r"), text("gray"), ""));
-        await(behind.publish(ALICE, KEY, text("edited"), ""));
-        await(ahead.publish(ALICE, KEY, percent("r"), text("gray again"), ""));
+        await(behind.publish(ALICE, KEY, text("old"), Precondition.ANY));
+        await(ahead.publish(ALICE, KEY, percent("r"), text("gray"), Precondition.ANY));
+        await(behind.publish(ALICE, KEY, text("edited"), Precondition.ANY));
+        await(ahead.publish(ALICE, KEY, percent("r"), text("gray again"), Precondition.ANY));
 
-        assertThatThrownBy(() -> await(ahead.promote(ALICE, KEY, "r", "", null, "")))
+        assertThatThrownBy(() -> await(ahead.promote(ALICE, KEY, "r", Precondition.ANY, Precondition.ANY, "")))
                 .hasMessageContainingAll("edited after the release began", "casMd5");
         assertThat(entry().text()).isEqualTo("edited");
 
-        await(ahead.promote(ALICE, KEY, "r", "", entry().md5(), ""));
+        await(ahead.promote(ALICE, KEY, "r", Precondition.ANY, new Precondition.Md5(entry().md5()), ""));
         assertThat(entry().text()).isEqualTo("gray again");
 
         // The base text is now dated ahead of this member's clock.
-        await(behind.gray().publish(ALICE, KEY, percent("r"), text("next"), ""));
-        await(behind.gray().promote(ALICE, KEY, "r", "", null, ""));
+        await(behind.gray().publish(ALICE, KEY, percent("r"), text("next"), Precondition.ANY));
+        await(behind.gray().promote(ALICE, KEY, "r", Precondition.ANY, Precondition.ANY, ""));
         assertThat(entry().text()).isEqualTo("next");
     }
 
     @Test
     void aGrayReleaseOfALostEntryTakesOnlyItsOwnTextsAway() {
         GrayOperator gray = member(FeatureLevel.SUPPORTED, 30, 0).gray();
-        await(gray.publish(ALICE, KEY, GrayRules.of("r", GrayRule.Kind.ADDRESSES, "127.0.0.9"), text("first"), ""));
-        await(gray.publish(ALICE, KEY, GrayRules.of("r", GrayRule.Kind.ADDRESSES, "127.0.0.8/31"), text("next"), ""));
+        await(gray.publish(
+                ALICE, KEY, GrayRules.of("r", GrayRule.Kind.ADDRESSES, "127.0.0.9"), text("first"), Precondition.ANY));
+        await(gray.publish(
+                ALICE,
+                KEY,
+                GrayRules.of("r", GrayRule.Kind.ADDRESSES, "127.0.0.8/31"),
+                text("next"),
+                Precondition.ANY));
         assertThat(copyOf("the last copy")).isEqualTo(ConfigOperator.Copy.LOST);
 
-        await(gray.stop(ALICE, KEY, "r", "", ""));
+        await(gray.stop(ALICE, KEY, "r", Precondition.ANY, ""));
 
         assertThat(copyOf("the last copy")).isEqualTo(ConfigOperator.Copy.LOST);
         assertThat(List.of(copyOf("first"), copyOf("next"))).containsOnly(ConfigOperator.Copy.STALE);
@@ -355,8 +370,8 @@ class ConfigOperatorTest {
         GrayOperator gray = member(FeatureLevel.SUPPORTED, 30, 0).gray();
         GrayRule rule = GrayRules.of("r", GrayRule.Kind.ADDRESSES, "127.0.0.9");
 
-        await(gray.publish(ALICE, KEY, rule, text("recovered"), ""));
-        await(gray.publish(ALICE, KEY, rule, text("edited"), ""));
+        await(gray.publish(ALICE, KEY, rule, text("recovered"), Precondition.ANY));
+        await(gray.publish(ALICE, KEY, rule, text("edited"), Precondition.ANY));
 
         assertThat(copyOf("recovered")).isEqualTo(ConfigOperator.Copy.LOST);
     }
@@ -368,15 +383,15 @@ class ConfigOperatorTest {
     @Test
     void anEditThatWasTakenBackStopsNoPromotionButANewEntryDoes() {
         GrayOperator gray = configuration.gray();
-        await(gray.publish(ALICE, KEY, percent("early"), text("early"), ""));
+        await(gray.publish(ALICE, KEY, percent("early"), text("early"), Precondition.ANY));
         publish(text("old"), "");
-        await(gray.publish(ALICE, KEY, percent("late"), text("late"), ""));
+        await(gray.publish(ALICE, KEY, percent("late"), text("late"), Precondition.ANY));
         publish(text("mistake"), "");
         publish(text("old"), "");
 
-        assertThatThrownBy(() -> await(gray.promote(ALICE, KEY, "early", "", GrayOperator.UNEDITED, "")))
+        assertThatThrownBy(() -> await(gray.promote(ALICE, KEY, "early", Precondition.ANY, Precondition.ANY, "")))
                 .hasMessageContaining("edited after");
-        await(gray.promote(ALICE, KEY, "late", "", GrayOperator.UNEDITED, ""));
+        await(gray.promote(ALICE, KEY, "late", Precondition.ANY, Precondition.ANY, ""));
         assertThat(entry().text()).isEqualTo("late");
     }
 
@@ -419,7 +434,7 @@ class ConfigOperatorTest {
     }
 
     private void publish(ConfigOperator.Draft draft, String replaces) {
-        await(configuration.publish(ALICE, KEY, draft, replaces));
+        await(configuration.publish(ALICE, KEY, draft, Precondition.ofCasMd5(replaces)));
     }
 
     private ConfigEntry entry() {

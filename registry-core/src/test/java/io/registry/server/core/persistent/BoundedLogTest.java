@@ -13,6 +13,7 @@ import io.registry.server.core.model.config.ConfigEdit;
 import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.HistoryRules;
+import io.registry.server.core.model.config.Precondition;
 import io.registry.server.core.model.config.WriteContext;
 import io.registry.server.core.model.naming.Drain;
 import io.registry.server.core.model.naming.InstancePatch;
@@ -84,7 +85,7 @@ class BoundedLogTest {
         ConfigEdit edit = new ConfigEdit("new", "new", null, "", null, "", null, null);
 
         assertThat(List.<PersistentCommand>of(
-                        new ConfigCommand.PublishConfig(new ConfigKey("", "G", "b"), edit, null, CONTEXT),
+                        new ConfigCommand.PublishConfig(new ConfigKey("", "G", "b"), edit, Precondition.ANY, CONTEXT),
                         new NamingCommand.PutInstance(service("db"), persistent(2, 0)),
                         describe("other", 0),
                         new AdminCommand.CreateNamespace(new Namespace("dev", "", ""))))
@@ -206,9 +207,9 @@ class BoundedLogTest {
                         CommandResult.DONE,
                         publish("other", "stale"),
                         CommandResult.CONFLICT,
-                        new ConfigCommand.RollBackConfig(KEY, 1, null, CONTEXT),
+                        new ConfigCommand.RollBackConfig(KEY, 1, Precondition.ANY, CONTEXT),
                         CommandResult.DONE,
-                        new ConfigCommand.RollBackConfig(KEY, 7, null, CONTEXT),
+                        new ConfigCommand.RollBackConfig(KEY, 7, Precondition.ANY, CONTEXT),
                         CommandResult.ABSENT,
                         new ConfigCommand.DeleteConfig(new ConfigKey("", "G", "none"), CONTEXT),
                         CommandResult.ABSENT,
@@ -266,7 +267,10 @@ class BoundedLogTest {
 
     private static PersistentCommand publish(String text, @Nullable String replaces) {
         return new ConfigCommand.PublishConfig(
-                KEY, new ConfigEdit(text, text, null, "", null, "", null, null), replaces, CONTEXT);
+                KEY,
+                new ConfigEdit(text, text, null, "", null, "", null, null),
+                Precondition.ofCasMd5(replaces),
+                CONTEXT);
     }
 
     private static PersistentCommand describe(String name, int length) {

@@ -10,6 +10,7 @@ import io.registry.server.core.model.config.ConfigHistory;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigVersion;
 import io.registry.server.core.model.config.HistoryRules;
+import io.registry.server.core.model.config.Precondition;
 import io.registry.server.core.model.config.WriteContext;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -185,7 +186,7 @@ class ConfigHistoryTest {
     void aSnapshotDoesNotDoubleSharedTexts() throws IOException {
         publish("a", "one", PLENTY);
         publish("a", "two", PLENTY);
-        store.apply(new ConfigCommand.RollBackConfig(key("a"), 1, "two", context(PLENTY)));
+        store.apply(new ConfigCommand.RollBackConfig(key("a"), 1, new Precondition.Md5("two"), context(PLENTY)));
 
         PersistentState read = roundTrip(store.state());
 
@@ -228,8 +229,8 @@ class ConfigHistoryTest {
             String text = (i + "x".repeat(4_096)).substring(0, 4_096);
             ConfigEdit edit = new ConfigEdit(text, String.format("%032x", i), "yaml", "", "shop", "", null, null);
             // Decoded, so that versions share no more strings than in a server.
-            store.apply(CommandCodec.decode(ByteBuffer.wrap(CommandCodec.encode(
-                    new ConfigCommand.PublishConfig(key("entry-" + i % 20_000), edit, null, context(bound))))));
+            store.apply(CommandCodec.decode(ByteBuffer.wrap(CommandCodec.encode(new ConfigCommand.PublishConfig(
+                    key("entry-" + i % 20_000), edit, Precondition.ANY, context(bound))))));
         }
         int versions = store.state().history().size();
         long counted = store.state().history().bytes();
@@ -260,7 +261,7 @@ class ConfigHistoryTest {
     }
 
     private void publish(ConfigKey key, String text, long bytesMax) {
-        store.apply(new ConfigCommand.PublishConfig(key, edit(text), null, context(bytesMax)));
+        store.apply(new ConfigCommand.PublishConfig(key, edit(text), Precondition.ANY, context(bytesMax)));
     }
 
     private Rewind plan(long atMillis) {
@@ -349,7 +350,7 @@ class ConfigHistoryTest {
                 case 5 -> trim(clock - 100, bytesMax);
                 default -> {
                     String text = random.nextInt(3) + "x".repeat(random.nextInt(8) == 0 ? 2_500 : 0);
-                    real.apply(new ConfigCommand.PublishConfig(key, edit(text), null, context));
+                    real.apply(new ConfigCommand.PublishConfig(key, edit(text), Precondition.ANY, context));
                     change(key, text, context);
                 }
             }
@@ -361,7 +362,7 @@ class ConfigHistoryTest {
             WriteContext context = new WriteContext("", "", clock, clock, 5, 50_000, rules);
             ConfigKey key = new ConfigKey("n" + random.nextInt(1 + random.nextInt(40)), "G", "e" + random.nextInt(4));
             String text = clock + "x".repeat(random.nextInt(4) == 0 ? random.nextInt(6_000) : 0);
-            real.apply(new ConfigCommand.PublishConfig(key, edit(text), null, context));
+            real.apply(new ConfigCommand.PublishConfig(key, edit(text), Precondition.ANY, context));
             change(key, text, context);
             if (random.nextInt(10) < 4 + seed % 6) {
                 real.apply(new ConfigCommand.DeleteConfig(key, context));
@@ -373,7 +374,8 @@ class ConfigHistoryTest {
         private void rollBack(WriteContext context) {
             if (!all.isEmpty()) {
                 Change to = all.get(random.nextInt(all.size()));
-                CommandResult result = real.apply(new ConfigCommand.RollBackConfig(to.key, to.id, null, context))
+                CommandResult result = real.apply(
+                                new ConfigCommand.RollBackConfig(to.key, to.id, Precondition.ANY, context))
                         .result();
                 assertThat(result).isEqualTo(kept.contains(to) ? CommandResult.DONE : CommandResult.ABSENT);
                 if (kept.contains(to)) {

@@ -9,6 +9,7 @@ import io.registry.server.core.model.config.ConfigHistory;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigVersion;
 import io.registry.server.core.model.config.HistoryRules;
+import io.registry.server.core.model.config.Precondition;
 import io.registry.server.core.model.config.WriteContext;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -221,7 +222,7 @@ class DeletedEntriesTest {
         String text = now + "x".repeat(length);
         deleted.remove(key);
         ConfigEdit edit = new ConfigEdit(text, Long.toString(now), null, "", null, "", null, null);
-        apply(key, text, new ConfigCommand.PublishConfig(key, edit, null, context()));
+        apply(key, text, new ConfigCommand.PublishConfig(key, edit, Precondition.ANY, context()));
     }
 
     private void delete(ConfigKey key) {
@@ -234,7 +235,10 @@ class DeletedEntriesTest {
 
     private void restore(ConfigKey key) {
         Deletion deletion = Objects.requireNonNull(deleted.remove(key));
-        apply(key, deletion.text(), new ConfigCommand.RollBackConfig(key, deletion.versionId(), null, context()));
+        apply(
+                key,
+                deletion.text(),
+                new ConfigCommand.RollBackConfig(key, deletion.versionId(), Precondition.ANY, context()));
         assertThat(store.state().configuration().get(key))
                 .as("the restored entry %s", key)
                 .isNotNull()

@@ -10,6 +10,7 @@ import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigVersion;
 import io.registry.server.core.model.config.GrayRule;
 import io.registry.server.core.model.config.HistoryRules;
+import io.registry.server.core.model.config.Precondition;
 import io.registry.server.core.model.config.WriteContext;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -115,7 +116,7 @@ class HistoryKindsTest {
             publish(definition("", i % 100), 5_000);
         }
 
-        store.apply(new ConfigCommand.RollBackConfig(deleted, deletion, null, context()));
+        store.apply(new ConfigCommand.RollBackConfig(deleted, deletion, Precondition.ANY, context()));
         assertThat(text(deleted)).hasSize(150_000);
     }
 
@@ -272,7 +273,7 @@ class HistoryKindsTest {
     }
 
     private void publish(ConfigKey key, int length) {
-        store.apply(new ConfigCommand.PublishConfig(key, edit(now, length), null, context()));
+        store.apply(new ConfigCommand.PublishConfig(key, edit(now, length), Precondition.ANY, context()));
     }
 
     private void delete(ConfigKey key) {
@@ -352,9 +353,10 @@ class HistoryKindsTest {
             ConfigEdit edit = edit(mark, 10 + random.nextInt(random.nextInt(20) == 0 ? 20 * usual : usual));
             if (random.nextInt(20) == 0) {
                 GrayRule rule = new GrayRule("half", GrayRule.Kind.PERCENT, "50");
-                return context -> new ConfigCommand.PublishGray(key, rule.name(), rule, edit, null, context);
+                return context ->
+                        new ConfigCommand.PublishGray(key, rule.name(), rule, edit, Precondition.ANY, context);
             }
-            return context -> new ConfigCommand.PublishConfig(key, edit, null, context);
+            return context -> new ConfigCommand.PublishConfig(key, edit, Precondition.ANY, context);
         }
     }
 }

@@ -19,6 +19,7 @@ import io.registry.server.core.model.config.ConfigVersion;
 import io.registry.server.core.model.config.GrayRelease;
 import io.registry.server.core.model.config.GrayRule;
 import io.registry.server.core.model.config.HistoryRules;
+import io.registry.server.core.model.config.Precondition;
 import io.registry.server.core.model.config.WriteContext;
 import io.registry.server.core.model.naming.CheckRule;
 import io.registry.server.core.model.naming.ClusterConfig;
@@ -68,7 +69,7 @@ class PersistentFormatTest {
     private static final PersistentCommand PUBLISH = new ConfigCommand.PublishConfig(
             CONFIG,
             new ConfigEdit("a: c", "md5-2", "yaml", "key", "app", "caller", "größer", List.of("x", "y")),
-            "md5",
+            new Precondition.Md5OrAbsent("md5"),
             CONTEXT);
 
     private static final PersistentCommand MARK =
@@ -99,7 +100,9 @@ class PersistentFormatTest {
             new AccountCommand.Grant(PERMISSION),
             new AccountCommand.RotateKeys(new SigningKey("k2", "dHdv", 16, 0), 17),
             new ConfigCommand.PutConfig(
-                    CONFIG, new ConfigEntry("a: b", "md5", "yaml", "key", "app", 18, 19, -20), "old-md5"));
+                    CONFIG,
+                    new ConfigEntry("a: b", "md5", "yaml", "key", "app", 18, 19, -20),
+                    new Precondition.Md5OrAbsent("old-md5")));
 
     /** The sample of a new command belongs here, where it does not change the pinned snapshot. */
     private static final List<PersistentCommand> OTHERS = List.of(
@@ -116,9 +119,9 @@ class PersistentFormatTest {
             MARK,
             new AdminCommand.ClearImportMarks(),
             new ConfigCommand.DeleteConfig(CONFIG, CONTEXT),
-            new ConfigCommand.DeleteConfigIf(CONFIG, "md5", CONTEXT),
+            new ConfigCommand.DeleteConfig(CONFIG, new Precondition.Md5OrAbsent("md5"), CONTEXT),
             new ConfigCommand.DescribeConfig(CONFIG, "", List.of(), CONTEXT),
-            new ConfigCommand.RollBackConfig(CONFIG, 27, "", CONTEXT),
+            new ConfigCommand.RollBackConfig(CONFIG, 27, Precondition.ABSENT, CONTEXT),
             new ConfigCommand.RewindNamespace("dev", 28, "token", CONTEXT),
             new ConfigCommand.TrimHistory(29, 30, HistoryRules.LEVEL_3),
             new ConfigCommand.RestoreVersion(new ConfigVersion(
@@ -158,9 +161,14 @@ class PersistentFormatTest {
                             new GrayRule("beta", GrayRule.Kind.ADDRESSES, "127.0.1.0/24"),
                             new ConfigEntry("d", "e", "yaml", "f", "g", 1, 2, 3))),
             new ConfigCommand.PublishGray(
-                    CONFIG, "canary", CANARY, new ConfigEdit("h", "i", null, "j", null, "", null, null), "k", CONTEXT),
-            new ConfigCommand.PromoteGray(CONFIG, "canary", "i", "", CONTEXT),
-            new ConfigCommand.StopGray(CONFIG, "other", "l", CONTEXT));
+                    CONFIG,
+                    "canary",
+                    CANARY,
+                    new ConfigEdit("h", "i", null, "j", null, "", null, null),
+                    new Precondition.Md5OrAbsent("k"),
+                    CONTEXT),
+            new ConfigCommand.PromoteGray(CONFIG, "canary", "i", Precondition.ABSENT, CONTEXT),
+            new ConfigCommand.StopGray(CONFIG, "other", new Precondition.Md5OrAbsent("l"), CONTEXT));
 
     private static final List<PersistentCommand> TRAFFIC = List.of(
             new TrafficCommand.PutZone(new Zone("east", List.of("127.0.1.0/24", "fd00::/8"))),
@@ -196,7 +204,8 @@ class PersistentFormatTest {
     void everyCommandKeepsItsLevel() {
         assertThat(samples())
                 .allMatch(command -> command.featureLevel() == (CHECKS.contains(command) ? 15 : FeatureLevel.BASELINE));
-        assertThat(new ConfigCommand.PublishGray(CONFIG, "x".repeat(65), null, null, null, CONTEXT).featureLevel())
+        assertThat(new ConfigCommand.PublishGray(CONFIG, "x".repeat(65), null, null, Precondition.ANY, CONTEXT)
+                        .featureLevel())
                 .isEqualTo(15);
     }
 
@@ -352,7 +361,8 @@ class PersistentFormatTest {
         PersistentStore store = new PersistentStore();
         store.apply(PUBLISH);
         store.apply(new ConfigCommand.DeleteConfig(CONFIG, new WriteContext("bob", "127.0.1.4", 40, 41, 2, 9_000)));
-        store.apply(new ConfigCommand.RollBackConfig(CONFIG, 2, null, new WriteContext("", "", 42, 43, 1, 9_000)));
+        store.apply(new ConfigCommand.RollBackConfig(
+                CONFIG, 2, Precondition.ANY, new WriteContext("", "", 42, 43, 1, 9_000)));
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         StateCodec.write(store.state(), out);
 

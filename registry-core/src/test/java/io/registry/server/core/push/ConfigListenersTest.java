@@ -9,6 +9,7 @@ import io.registry.server.core.event.Origin;
 import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.GrayClient;
+import io.registry.server.core.model.config.Precondition;
 import io.registry.server.core.model.config.WriteContext;
 import io.registry.server.core.persistent.ConfigCommand;
 import io.registry.server.core.persistent.FeatureLevel;
@@ -62,7 +63,7 @@ class ConfigListenersTest {
     }
 
     private void publish(ConfigKey key, String text) {
-        apply(new ConfigCommand.PutConfig(key, new ConfigEntry(text, text, "text", "", "", 0, 0, 1), null));
+        apply(new ConfigCommand.PutConfig(key, new ConfigEntry(text, text, "text", "", "", 0, 0, 1), Precondition.ANY));
     }
 
     private void apply(PersistentCommand command) {

@@ -12,6 +12,7 @@ import io.registry.server.core.event.Origin;
 import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.GrayClient;
+import io.registry.server.core.model.config.Precondition;
 import io.registry.server.core.persistent.ConfigCommand;
 import io.registry.server.core.push.ListenerOutcome.Refresh;
 import java.time.Duration;
@@ -58,8 +59,8 @@ class ListenerStatesTest {
     /** Returns the MD5. */
     private String publish(ConfigKey key) {
         String text = "text" + texts++;
-        var unused = log.propose(
-                new ConfigCommand.PutConfig(key, new ConfigEntry(text, text, "text", "", "", 0, 0, 1), null));
+        var unused = log.propose(new ConfigCommand.PutConfig(
+                key, new ConfigEntry(text, text, "text", "", "", 0, 0, 1), Precondition.ANY));
         core.time.advance(Duration.ofMillis(100));
         return core.store.state().texts(key).md5(new GrayClient("", Map.of(), ""));
     }

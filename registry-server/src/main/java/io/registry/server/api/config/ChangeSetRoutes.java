@@ -7,6 +7,7 @@ import io.registry.server.core.config.ConfigNames;
 import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.core.config.Heal;
 import io.registry.server.core.model.config.ConfigKey;
+import io.registry.server.core.model.config.Precondition;
 import io.registry.server.http.Access;
 import io.registry.server.http.Cost;
 import io.registry.server.http.HttpCall;
@@ -154,6 +155,7 @@ final class ChangeSetRoutes {
     private ChangeSet.Item item(HttpCall call, Rule rule, ConfigKey key, EntryChange entry, String field) {
         String tags = entry.configTags();
         String dataKey = entry.encryptedDataKey();
+        Precondition condition = Precondition.ofExpectedMd5(entry.expectedMd5());
         Long nid = entry.nid();
         boolean delete = Boolean.TRUE.equals(entry.delete());
         if (!delete && nid == null) {
@@ -164,7 +166,7 @@ final class ChangeSetRoutes {
                     entry.appName(),
                     entry.desc(),
                     tags == null ? null : ConfigOperator.tags(tags));
-            return ChangeSet.Item.put(key, entry.expectedMd5(), draft);
+            return ChangeSet.Item.put(key, condition, draft);
         }
         if (Stream.of(entry.content(), entry.type(), entry.appName(), entry.desc(), tags, dataKey, delete ? nid : null)
                 .anyMatch(Objects::nonNull)) {
@@ -174,12 +176,11 @@ final class ChangeSetRoutes {
                     "only the names and expectedMd5 beside it");
         }
         if (nid == null) {
-            return ChangeSet.Item.delete(key, entry.expectedMd5());
+            return ChangeSet.Item.delete(key, condition);
         }
         // A refusal of the id tells of the entry's history.
         ConfigBatches.authorize(changeSets.policy(), call, rule, List.of(key));
         call.await(configuration.catchUp());
-        return ChangeSet.Item.restore(
-                entry.expectedMd5(), configuration.history().restorable(key, nid));
+        return ChangeSet.Item.restore(condition, configuration.history().restorable(key, nid));
     }
 }

@@ -11,6 +11,7 @@ import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
+import io.registry.server.core.model.config.Precondition;
 import io.registry.server.http.AccessGuard;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Param;
@@ -215,7 +216,8 @@ final class ConfigBatches {
         for (int done = 0; done < keys.size(); done += PENDING_MAX) {
             try {
                 keys.subList(done, Math.min(keys.size(), done + PENDING_MAX)).stream()
-                        .map(key -> calls.audited(call, key, configuration.remove(call.origin(), key, "", message)))
+                        .map(key -> calls.audited(
+                                call, key, configuration.remove(call.origin(), key, Precondition.ANY, message)))
                         .toList()
                         .forEach(call::await);
             } catch (RegistryException e) {

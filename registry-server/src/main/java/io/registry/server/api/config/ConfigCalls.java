@@ -14,6 +14,7 @@ import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigTexts;
 import io.registry.server.core.model.config.GrayRelease;
 import io.registry.server.core.model.config.GrayRule;
+import io.registry.server.core.model.config.Precondition;
 import io.registry.server.core.model.config.TwoWrites;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.NacosDialect;
@@ -270,8 +271,8 @@ final class ConfigCalls {
         }
     }
 
-    static String casMd5(HttpCall call) {
-        return Objects.requireNonNullElse(headerOrParameter(call, CAS, CAS_HEADER), "");
+    static Precondition.Cas casMd5(HttpCall call) {
+        return Precondition.ofCasMd5(headerOrParameter(call, CAS, CAS_HEADER));
     }
 
     private static String betaIps(HttpCall call) {
@@ -309,9 +310,9 @@ final class ConfigCalls {
         } else if (!tag.isEmpty()) {
             stop(call, GrayRules.namesOfTag(tag), "tag=" + tag);
         } else {
-            String md5 = casMd5(call);
+            Precondition.Cas condition = casMd5(call);
             String message = call.params().get(MESSAGE);
-            awaitWrite(call, key.toString(), configuration.remove(call.origin(), key, md5, message));
+            awaitWrite(call, key.toString(), configuration.remove(call.origin(), key, condition, message));
         }
     }
 
@@ -325,10 +326,12 @@ final class ConfigCalls {
 
     private void stop(HttpCall call, List<String> names, String which) {
         ConfigKey key = call.params().get(ConfigParams.KEY);
-        String md5 = casMd5(call);
+        Precondition.Cas condition = casMd5(call);
         String message = call.params().get(MESSAGE);
         awaitWrite(
-                call, key + " " + which, configuration.gray().stopIfPresent(call.origin(), key, names, md5, message));
+                call,
+                key + " " + which,
+                configuration.gray().stopIfPresent(call.origin(), key, names, condition, message));
     }
 
     /** Rejects a removal by ids that would do more than its caller asks for. */

@@ -14,6 +14,7 @@ import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.core.event.Failures;
 import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.config.ConfigKey;
+import io.registry.server.core.model.config.Precondition;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.NacosDialect;
 import io.registry.server.http.Param;
@@ -70,9 +71,6 @@ final class ConfigImport {
     // Concurrent writes share a flush of the log; these bounds leave room in it for other writers.
     private static final int PENDING_MAX = 64;
     private static final int PENDING_CHARS_MAX = 512 * 1024;
-
-    /** No text has this MD5, so a compare-and-set with it can only create. */
-    private static final String IF_ABSENT = "0";
 
     /** What to do about an entry that exists. */
     private enum Policy {
@@ -244,20 +242,20 @@ final class ConfigImport {
             return report(archive, present, wanted.keySet());
         }
         try {
-            write(wanted, policy == Policy.OVERWRITE ? "" : IF_ABSENT);
+            write(wanted, policy == Policy.OVERWRITE ? Precondition.ANY : Precondition.ABSENT);
         } catch (RegistryException e) {
             throw stopped(e, wanted.size());
         }
         return policy == Policy.ABORT ? report(archive, existing, List.of()) : report(archive, List.of(), existing);
     }
 
-    private void write(Map<ConfigKey, ConfigOperator.Draft> entries, String replaces) {
+    private void write(Map<ConfigKey, ConfigOperator.Draft> entries, Precondition.Cas condition) {
         List<CompletionStage<Boolean>> pending = new ArrayList<>();
         int chars = 0;
         for (Map.Entry<ConfigKey, ConfigOperator.Draft> each : entries.entrySet()) {
             ConfigKey key = each.getKey();
             pending.add(calls.audited(
-                            call, key, calls.configuration().publish(call.origin(), key, each.getValue(), replaces))
+                            call, key, calls.configuration().publish(call.origin(), key, each.getValue(), condition))
                     .handle((done, failure) -> settle(key, failure)));
             chars += Objects.requireNonNull(each.getValue().text()).length();
             if (pending.size() == PENDING_MAX || chars > PENDING_CHARS_MAX) {

@@ -9,6 +9,7 @@ import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigTexts;
 import io.registry.server.core.model.config.GrayRelease;
 import io.registry.server.core.model.config.GrayRule;
+import io.registry.server.core.model.config.Precondition;
 import io.registry.server.core.query.Page;
 import io.registry.server.core.query.Paging;
 import io.registry.server.http.Access;
@@ -45,6 +46,7 @@ final class GrayRoutes {
                     "grayMd5",
                     "Promotes the release only if its text has this MD5. With it, a repeated call succeeds too.")
             .orElse("");
+    private static final Precondition UNEDITED = new Precondition.Md5("unedited");
     private static final String CAS_INSTEAD = "none; here casMd5 is that of the release";
     private static final ParamGroup<Paging> PAGING = PageParams.positive(100);
 
@@ -225,6 +227,7 @@ final class GrayRoutes {
                 ConfigCalls.TYPE,
                 ConfigCalls.DATA_KEY);
         String name = params.get(NAME);
+        Precondition.Exact ofBase = RollbackRoutes.expectedMd5(call);
         return await(
                 call,
                 "grayName=" + name,
@@ -234,8 +237,8 @@ final class GrayRoutes {
                                 call.origin(),
                                 params.get(ConfigParams.KEY),
                                 name,
-                                params.get(GRAY_MD5),
-                                RollbackRoutes.expectedMd5(call),
+                                Precondition.ofCasMd5(params.get(GRAY_MD5)),
+                                ofBase.equals(UNEDITED) ? Precondition.ANY : ofBase,
                                 params.get(ConfigCalls.MESSAGE)));
     }
 

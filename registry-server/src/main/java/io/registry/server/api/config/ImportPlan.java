@@ -8,6 +8,7 @@ import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.core.event.Origin;
 import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
+import io.registry.server.core.model.config.Precondition;
 import io.registry.server.http.RecordJson;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,7 +37,7 @@ record ImportPlan(List<Step> steps, String token) {
         }
 
         private ChangeSet.Item item() {
-            return ChangeSet.Item.put(key, Rollbacks.md5(before), draft)
+            return ChangeSet.Item.put(key, Precondition.of(before), draft)
                     .expecting(before == null ? null : before.changedMillis());
         }
     }

@@ -10,6 +10,7 @@ import io.registry.server.core.event.Failures;
 import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigVersion;
+import io.registry.server.core.model.config.Precondition;
 import io.registry.server.core.persistent.Rewind;
 import io.registry.server.core.query.Page;
 import io.registry.server.http.Access;
@@ -32,7 +33,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The calls under {@code /v3/admin/cs/history} that Nacos lacks. They take back a change, a deletion, or all changes of a
@@ -111,8 +111,8 @@ final class RollbackRoutes {
                 .returns(Boolean.class);
     }
 
-    static @Nullable String expectedMd5(HttpCall call) {
-        return ConfigCalls.headerOrParameter(call, CAS, CAS_HEADER);
+    static Precondition.Exact expectedMd5(HttpCall call) {
+        return Precondition.ofExpectedMd5(ConfigCalls.headerOrParameter(call, CAS, CAS_HEADER));
     }
 
     private Operation purgeOperation() {

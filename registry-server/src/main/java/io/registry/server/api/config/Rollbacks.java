@@ -14,6 +14,7 @@ import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigVersion;
 import io.registry.server.core.model.config.GrayRelease;
+import io.registry.server.core.model.config.Precondition;
 import io.registry.server.http.Handler;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Operation;
@@ -93,14 +94,15 @@ final class Rollbacks {
     Response rollBack(HttpCall call) {
         ConfigKey key = caughtUp(call);
         long id = call.params().get(RollbackRoutes.VERSION);
-        String expected = RollbackRoutes.expectedMd5(call);
+        Precondition.Exact expected = RollbackRoutes.expectedMd5(call);
         Origin origin = call.origin();
         ConfigVersion version = configuration.history().restorable(key, id);
-        Write write = (md5, message) ->
-                configuration.history().rollBack(origin, version, md5 == null ? expected : md5, message);
+        Write write = (md5, message) -> configuration
+                .history()
+                .rollBack(origin, version, md5 == null ? expected : new Precondition.Md5(md5), message);
         Step step = restoration(version);
         // Unlike that of the other writes, this condition also says whether the entry exists.
-        boolean conflicts = expected != null && !expected.equals(step.md5());
+        boolean conflicts = !expected.holdsFor(configuration.get(key));
         return run(call, new OneText(call, key, "", key + " version=" + id, write), conflicts ? null : step);
     }
 
@@ -116,9 +118,9 @@ final class Rollbacks {
         Draft draft = ConfigCalls.draft(call);
         configuration.check(draft);
         Origin origin = call.origin();
-        String expected = ConfigCalls.casMd5(call);
-        Write write = (md5, message) ->
-                configuration.publish(origin, key, draft.withMessage(message), md5 == null ? expected : md5);
+        Precondition.Cas expected = ConfigCalls.casMd5(call);
+        Write write = (md5, message) -> configuration.publish(
+                origin, key, draft.withMessage(message), md5 == null ? expected : new Precondition.Md5OrAbsent(md5));
         return run(call, new OneText(call, key, "", key.toString(), write), publication(heal(call), key, draft));
     }
 
@@ -140,8 +142,9 @@ final class Rollbacks {
         ConfigCalls.refuseVariants(call, "none of them beside heal");
         ConfigKey key = caughtUp(call);
         Origin origin = call.origin();
-        String expected = ConfigCalls.casMd5(call);
-        Write write = (md5, message) -> configuration.remove(origin, key, md5 == null ? expected : md5, message);
+        Precondition.Cas expected = ConfigCalls.casMd5(call);
+        Write write = (md5, message) ->
+                configuration.remove(origin, key, md5 == null ? expected : new Precondition.Md5OrAbsent(md5), message);
         return run(call, new OneText(call, key, "", key.toString(), write), removal(heal(call), key));
     }
 
@@ -160,9 +163,10 @@ final class Rollbacks {
     Response stop(HttpCall call, String name) {
         ConfigKey key = caughtUp(call);
         Origin origin = call.origin();
-        String expected = ConfigCalls.casMd5(call);
-        Write write =
-                (md5, message) -> configuration.gray().stop(origin, key, name, md5 == null ? expected : md5, message);
+        Precondition.Cas expected = ConfigCalls.casMd5(call);
+        Write write = (md5, message) -> configuration
+                .gray()
+                .stop(origin, key, name, md5 == null ? expected : new Precondition.Md5OrAbsent(md5), message);
         OneText way = new OneText(call, key, name, key + " grayName=" + name, write);
         ConfigEntry present = way.stored();
         if (present == null) {
@@ -191,9 +195,7 @@ final class Rollbacks {
 
     /** Without a step, or if the caller's condition fails, there is nothing to heal. */
     private Response run(HttpCall call, OneText way, @Nullable Step step) {
-        String expected = ConfigCalls.casMd5(call);
-        boolean conflicts =
-                step != null && !step.md5().isEmpty() && !expected.isBlank() && !expected.equals(step.md5());
+        boolean conflicts = !ConfigCalls.casMd5(call).holdsFor(way.stored());
         return healing.run(call, heal(call), step == null || conflicts ? List.of() : List.of(step), way);
     }
 
@@ -237,12 +239,13 @@ final class Rollbacks {
         @Override
         public Map<ConfigKey, String> first(List<Step> steps) {
             Draft draft = Objects.requireNonNull(steps.get(0).interim().draft()).withMessage(Heal.message(1, message));
-            String replaced = steps.get(0).md5();
+            String md5 = steps.get(0).md5();
+            Precondition.Cas replaced = md5.isEmpty() ? Precondition.ABSENT : new Precondition.Md5OrAbsent(md5);
             calls.await(
                     call,
                     subject + " " + Heal.message(1, ""),
                     release.isEmpty()
-                            ? configuration.publish(call.origin(), key, draft, replaced.isEmpty() ? "absent" : replaced)
+                            ? configuration.publish(call.origin(), key, draft, replaced)
                             : configuration.gray().publish(call.origin(), key, release, null, draft, replaced));
             ConfigEntry now = stored();
             // If somebody else has written since, the second write fails on its condition.

@@ -12,6 +12,7 @@ import io.registry.server.core.config.Heal;
 import io.registry.server.core.event.Origin;
 import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.config.ConfigKey;
+import io.registry.server.core.model.config.Precondition;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.RecordJson;
 import io.registry.server.http.RejectedRequest;
@@ -48,7 +49,9 @@ record SetRollbacks(ChangeSetCalls changeSets, Rollbacks rollbacks, Healing heal
             Item item = set.items().get(i);
             Outcome outcome = checked.outcomes().get(i);
             // Listeners have not noticed a change of labels alone, so its undoing must not make them refresh.
-            boolean otherText = outcome.changes() && !Objects.equals(outcome.md5(), item.expectedMd5());
+            boolean otherText = outcome.changes()
+                    && !(item.condition() instanceof Precondition.Md5 exact
+                            && exact.md5().equals(outcome.md5()));
             Step step = otherText || again && item.version() != null ? step(heal, item) : null;
             if (step != null) {
                 steps.add(step);
@@ -104,7 +107,7 @@ record SetRollbacks(ChangeSetCalls changeSets, Rollbacks rollbacks, Healing heal
                                 ? item
                                 : Item.put(
                                                 item.key(),
-                                                item.expectedMd5(),
+                                                item.condition(),
                                                 Objects.requireNonNull(
                                                         step.interim().draft()))
                                         .expecting(item.expectedMillis());
@@ -123,7 +126,12 @@ record SetRollbacks(ChangeSetCalls changeSets, Rollbacks rollbacks, Healing heal
         public CompletionStage<@Nullable Void> second(Map<ConfigKey, String> md5s) {
             List<Item> items = set.items().stream()
                     .filter(item -> md5s.containsKey(item.key()))
-                    .map(item -> new Item(item.key(), md5s.get(item.key()), null, item.draft(), item.version()))
+                    .map(item -> new Item(
+                            item.key(),
+                            Precondition.ofExpectedMd5(md5s.get(item.key())),
+                            null,
+                            item.draft(),
+                            item.version()))
                     .toList();
             return write(items, Heal.message(2, set.message())).thenAccept(last -> {
                 // The MD5 of an encrypted text is known only once it is written.

@@ -14,6 +14,7 @@ import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigTexts;
 import io.registry.server.core.model.config.ConfigVersion;
+import io.registry.server.core.model.config.Precondition;
 import io.registry.server.core.model.config.TwoWrites;
 import io.registry.server.http.Access;
 import io.registry.server.http.Cost;
@@ -114,8 +115,8 @@ final class UndoRoutes {
             if (!mayUndo(change, texts.plain()) || created && !texts.gray().isEmpty()) {
                 changed.add(change.key());
             }
-            String md5 = Rollbacks.md5(texts.plain());
-            items.add(created ? Item.delete(change.key(), md5) : Item.restore(md5, change));
+            Precondition condition = Precondition.of(texts.plain());
+            items.add(created ? Item.delete(change.key(), condition) : Item.restore(condition, change));
         }
         if (!changed.isEmpty()) {
             throw Fault.CHANGED_SINCE_SET.on(

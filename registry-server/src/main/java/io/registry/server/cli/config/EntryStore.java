@@ -196,11 +196,11 @@ record EntryStore(ConfigClient client, Terminal terminal, String message) {
     }
 
     /** With the MD5 of the release, the server lets a repetition succeed too. */
-    void promote(ConfigKey key, Entry release, String casMd5) throws RemoteException, InterruptedException {
+    void promote(ConfigKey key, Entry release, @Nullable String casMd5) throws RemoteException, InterruptedException {
         Call call = explained(client.about("POST", ConfigClient.GRAY + "/promote", key))
                 .with("grayName", release.field("grayName"))
                 .with("grayMd5", release.md5())
-                .with("casMd5", casMd5);
+                .with(casMd5 == null ? Map.of() : Map.of("casMd5", casMd5));
         var unused = retrying(() -> server().call(call));
     }
 

@@ -6,7 +6,6 @@ import io.registry.server.cli.shell.Format;
 import io.registry.server.cli.shell.Table;
 import io.registry.server.cli.shell.Terminal;
 import io.registry.server.cli.shell.UsageError;
-import io.registry.server.core.config.GrayOperator;
 import io.registry.server.core.config.GrayRules;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.GrayRule;
@@ -366,7 +365,7 @@ public abstract class GrayCommand extends EntryCommand {
             }
             Entry plain = store.read(key);
             try {
-                store.promote(key, present, plain == null ? "" : confirmed ? plain.md5() : GrayOperator.UNEDITED);
+                store.promote(key, present, plain == null ? "" : confirmed ? plain.md5() : null);
             } catch (RemoteException e) {
                 if (confirmed || e.status() != HttpURLConnection.HTTP_CONFLICT) {
                     throw e;

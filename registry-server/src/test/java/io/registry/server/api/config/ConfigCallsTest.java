@@ -10,6 +10,7 @@ import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
+import io.registry.server.core.model.config.Precondition;
 import io.registry.server.core.persistent.ConfigCommand;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.NacosRoutes;
@@ -81,8 +82,8 @@ class ConfigCallsTest {
     @Test
     void storedKeyThatFitsNoHeaderIsLeftOutOfItAndStaysEditable() {
         String key = "ключ";
-        member.store.apply(
-                new ConfigCommand.PutConfig(KEY, new ConfigEntry("x", "md5", "text", key, "", 1, 1, 1), null));
+        member.store.apply(new ConfigCommand.PutConfig(
+                KEY, new ConfigEntry("x", "md5", "text", key, "", 1, 1, 1), Precondition.ANY));
 
         assertThat(call("GET", V1, ENTRY).headers()).containsKey("Content-MD5").doesNotContainKey("Encrypted-Data-Key");
         // The console sends the key back with every edit, and an import brings it back from an export.
@@ -98,8 +99,8 @@ class ConfigCallsTest {
     void pageOfTooManyBytesIsRejectedAsInvalid() {
         ConfigEntry entry = new ConfigEntry("x".repeat(PageBody.BYTES_MAX / 2), "md5", "text", "", "", 1, 1, 1);
         Stream.of("a", "b", "c")
-                .forEach(name ->
-                        member.store.apply(new ConfigCommand.PutConfig(new ConfigKey("", "G", name), entry, null)));
+                .forEach(name -> member.store.apply(
+                        new ConfigCommand.PutConfig(new ConfigKey("", "G", name), entry, Precondition.ANY)));
 
         assertThatThrownBy(() -> call("GET", V1, "search=blur&pageSize=1000"))
                 .isInstanceOfSatisfying(

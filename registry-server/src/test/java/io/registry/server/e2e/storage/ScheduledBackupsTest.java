@@ -8,6 +8,7 @@ import io.registry.server.core.LateLog;
 import io.registry.server.core.model.account.SigningKey;
 import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
+import io.registry.server.core.model.config.Precondition;
 import io.registry.server.core.persistent.AccountCommand;
 import io.registry.server.core.persistent.ConfigCommand;
 import io.registry.server.core.persistent.NamingCommand;
@@ -194,7 +195,7 @@ class ScheduledBackupsTest {
             store.apply(new ConfigCommand.PutConfig(
                     new ConfigKey("", "G", "e" + i),
                     new ConfigEntry("text", "md5", "text", "", "", 1, 1, firstWriteId + i),
-                    null));
+                    Precondition.ANY));
         }
         return store;
     }

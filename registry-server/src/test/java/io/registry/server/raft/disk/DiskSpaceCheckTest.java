@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.registry.server.core.model.config.ConfigEdit;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.HistoryRules;
+import io.registry.server.core.model.config.Precondition;
 import io.registry.server.core.model.config.WriteContext;
 import io.registry.server.core.persistent.AdminCommand;
 import io.registry.server.core.persistent.CommandCodec;
@@ -41,7 +42,7 @@ class DiskSpaceCheckTest {
         List<ConfigStep> steps = new ArrayList<>();
         for (int i = 0; i < 500; i++) {
             ConfigKey key = new ConfigKey("", "G", "entry-" + i);
-            store.apply(new ConfigCommand.PublishConfig(key, edit, null, context));
+            store.apply(new ConfigCommand.PublishConfig(key, edit, Precondition.ANY, context));
             steps.add(new ConfigStep(key, context.writeId(), null, i, 0));
         }
         Runnable check = () -> admission.check(CommandCodec.encode(new ConfigCommand.ChangeConfigs(steps, context)));

@@ -102,7 +102,7 @@ class ChunkedTextTest {
             texts.add(before + i * i * i + after);
             ConfigEdit edit = new ConfigEdit(texts.get(i), "md5 " + i, null, "", null, "", null, null);
             store.apply(new ConfigCommand.PublishConfig(
-                    KEY, edit, null, new WriteContext("", "", i, i, 30, 1 << 30, HistoryRules.LEVEL_13)));
+                    KEY, edit, Precondition.ANY, new WriteContext("", "", i, i, 30, 1 << 30, HistoryRules.LEVEL_13)));
         }
         ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
         StateCodec.write(store.state(), snapshot);
