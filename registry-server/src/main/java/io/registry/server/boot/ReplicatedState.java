@@ -12,6 +12,7 @@ import io.registry.server.core.client.ClientData;
 import io.registry.server.core.command.Readiness;
 import io.registry.server.core.config.ConfigEvents;
 import io.registry.server.core.config.ConfigOperator;
+import io.registry.server.core.config.TextCheck;
 import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.member.ClusterMember;
 import io.registry.server.core.member.MajorityClock;
@@ -226,7 +227,7 @@ final class ReplicatedState {
                 base.properties().refuseMalformed()
                         ? new WellFormedTexts(
                                 base.clock()::nanos, () -> base.threads().serial("registry-syntax"))
-                        : ConfigOperator.TextCheck.NONE,
+                        : TextCheck.NONE,
                 base.properties().cipherAes() ? new CipherAes() : null);
     }
 

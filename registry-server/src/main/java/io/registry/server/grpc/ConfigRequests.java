@@ -15,6 +15,7 @@ import io.registry.server.auth.Rule;
 import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.config.ConfigNames;
 import io.registry.server.core.config.ConfigOperator;
+import io.registry.server.core.config.Draft;
 import io.registry.server.core.config.GrayRules;
 import io.registry.server.core.event.Origin;
 import io.registry.server.core.event.RegistryEvent;
@@ -84,7 +85,7 @@ public final class ConfigRequests {
                 publish.additions().getOrDefault("betaIps", ""),
                 publish.additions().getOrDefault("tag", ""));
         String tags = addition(publish, "config_tags");
-        ConfigOperator.Draft draft = new ConfigOperator.Draft(
+        Draft draft = new Draft(
                 publish.text(),
                 addition(publish, "type"),
                 publish.additions().getOrDefault("encryptedDataKey", ""),
@@ -95,20 +96,23 @@ public final class ConfigRequests {
         // The write may wait, and must not keep the request with all its unknown additions meanwhile.
         String answerType = publish.answerType();
         Precondition.Cas condition = Precondition.ofCasMd5(publish.casMd5());
-        return configuration.offload(
-                draft,
-                condition,
-                () -> rule == null
-                        ? audited(
-                                answerType,
-                                caller,
-                                key.toString(),
-                                configuration.publish(caller.origin(), key, draft, condition, caller.application()))
-                        : audited(
-                                answerType,
-                                caller,
-                                key + " " + rule.brief(),
-                                configuration.gray().publish(caller.origin(), key, rule, draft, condition)));
+        return configuration
+                .checks()
+                .offload(
+                        draft,
+                        condition,
+                        () -> rule == null
+                                ? audited(
+                                        answerType,
+                                        caller,
+                                        key.toString(),
+                                        configuration.publish(
+                                                caller.origin(), key, draft, condition, caller.application()))
+                                : audited(
+                                        answerType,
+                                        caller,
+                                        key + " " + rule.brief(),
+                                        configuration.gray().publish(caller.origin(), key, rule, draft, condition)));
     }
 
     private static String message(ConfigRequest.Publish publish) {

@@ -2,8 +2,7 @@ package io.registry.server.settings;
 
 import io.registry.api.check.Names;
 import io.registry.server.core.command.NodeLimits;
-import io.registry.server.core.config.ConfigOperator;
-import io.registry.server.core.config.HistoryOperator;
+import io.registry.server.core.config.ConfigLimits;
 import java.time.Duration;
 import org.springframework.util.unit.DataSize;
 
@@ -19,7 +18,7 @@ public record LimitSettings(
         int httpBodyBytes,
         NodeLimits node,
         long persistentBytes,
-        ConfigOperator.Limits configuration,
+        ConfigLimits configuration,
         int loopQueue,
         long subscriptionBytes) {
 
@@ -51,13 +50,13 @@ public record LimitSettings(
                 DataSize.ofMegabytes(256),
                 DataSize.ofMegabytes(1),
                 DataSize.ofMegabytes(2047)));
-        ConfigOperator.Limits configuration = new ConfigOperator.Limits(textBytes, entries, history(settings, heap));
+        ConfigLimits configuration = new ConfigLimits(textBytes, entries, history(settings, heap));
         return new LimitSettings(
                 httpConnections, httpBodyBytes, node, persistentBytes, configuration, loopQueue, subscriptionBytes);
     }
 
-    private static HistoryOperator.Limits history(Settings settings, HeapShares heap) {
-        return new HistoryOperator.Limits(
+    private static ConfigLimits.History history(Settings settings, HeapShares heap) {
+        return new ConfigLimits.History(
                 settings.integer("registry.config.history.versions", 30, 0, 10_000),
                 settings.duration(
                         "registry.config.history.age",

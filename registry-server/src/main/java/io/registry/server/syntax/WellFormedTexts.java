@@ -1,7 +1,7 @@
 package io.registry.server.syntax;
 
 import io.registry.api.error.ErrorCode;
-import io.registry.server.core.config.ConfigOperator;
+import io.registry.server.core.config.TextCheck;
 import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.config.ConfigKey;
 import java.time.Duration;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threading</b>: thread-safe; {@link #check} blocks.
  */
-public final class WellFormedTexts implements ConfigOperator.TextCheck {
+public final class WellFormedTexts implements TextCheck {
     /** Nacos clients encrypt the entries whose data ids start with this. */
     private static final String ENCRYPTED = "cipher-";
 

@@ -18,13 +18,16 @@ import io.registry.server.core.UnkeptLog;
 import io.registry.server.core.command.DrainOperator;
 import io.registry.server.core.command.NodeLimits;
 import io.registry.server.core.command.Operators;
+import io.registry.server.core.config.ConfigLimits;
 import io.registry.server.core.config.ConfigOperator;
-import io.registry.server.core.config.HistoryOperator;
+import io.registry.server.core.config.Draft;
+import io.registry.server.core.config.TextCheck;
 import io.registry.server.core.member.Problem;
 import io.registry.server.core.member.Problem.Severity;
 import io.registry.server.core.model.account.ApiToken;
 import io.registry.server.core.model.account.Permission;
 import io.registry.server.core.model.config.ConfigKey;
+import io.registry.server.core.model.config.Precondition;
 import io.registry.server.core.model.naming.ClusterConfig;
 import io.registry.server.core.model.naming.Drain;
 import io.registry.server.core.model.naming.InstanceOverride;
@@ -67,8 +70,8 @@ class CapacityUsesTest {
 
     private static final ServiceKey ORDERS = service("orders");
     private static final InstancePatch DISABLED = new InstancePatch(null, false, null);
-    private static final ConfigOperator.Limits ENTRIES =
-            new ConfigOperator.Limits(1_024, 50, new HistoryOperator.Limits(3, Duration.ofDays(1), 1 << 20));
+    private static final ConfigLimits ENTRIES =
+            new ConfigLimits(1_024, 50, new ConfigLimits.History(3, Duration.ofDays(1), 1 << 20));
 
     private final CoreFixture node = new CoreFixture();
     private final Operators operators = node.operators;
@@ -119,17 +122,13 @@ class CapacityUsesTest {
     @Test
     void entries() {
         ConfigOperator entries = new ConfigOperator(
-                node.store,
-                log,
-                node.time::wallMillis,
-                () -> 0,
-                () -> true,
-                ENTRIES,
-                ConfigOperator.TextCheck.NONE,
-                null);
-        var draft = new ConfigOperator.Draft("text", null, "", null, null, null);
+                node.store, log, node.time::wallMillis, () -> 0, () -> true, ENTRIES, TextCheck.NONE, null);
+        var draft = new Draft("text", null, "", null, null, null);
 
-        fill("entry-limit", 50, i -> entries.publish(CALLER, new ConfigKey("public", "G", "e" + i), draft, ""));
+        fill(
+                "entry-limit",
+                50,
+                i -> entries.publish(CALLER, new ConfigKey("public", "G", "e" + i), draft, Precondition.ANY));
     }
 
     @Test

@@ -2,7 +2,7 @@ package io.registry.server.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.server.core.config.ConfigOperator;
+import io.registry.server.core.config.WriteChecks;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.Http;
 import io.registry.server.testkit.Http.Response;
@@ -164,7 +164,7 @@ class ConfigFaultIT {
         var unused = response.whenComplete((answer, failure) -> {
             if (failure == null && answer.statusCode() == 200) {
                 acknowledged.add(write);
-            } else if (failure == null && answer.body().contains(ConfigOperator.CAS_FAILED)) {
+            } else if (failure == null && answer.body().contains(WriteChecks.CAS_FAILED)) {
                 conflicts.add(write);
             } else {
                 unknown.incrementAndGet();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.registry.server.cli.TransferRun;
 import io.registry.server.compat.driver.ConfigDriver;
 import io.registry.server.core.config.ConfigOperator;
+import io.registry.server.core.config.WriteChecks;
 import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.ConfigClient;
@@ -251,7 +252,7 @@ class EncryptedEntriesTest {
                                 "casMd5",
                                 entry.path("md5").asString())
                         .body())
-                .contains(ConfigOperator.CAS_FAILED);
+                .contains(WriteChecks.CAS_FAILED);
         assertThat(text(NAME)).isEqualTo("second");
 
         call("POST", HISTORY + "/rollback", NAME, "nid", newest());

@@ -1,6 +1,6 @@
 package io.registry.server.fault;
 
-import io.registry.server.core.config.ConfigOperator;
+import io.registry.server.core.config.WriteChecks;
 import io.registry.server.fault.Linearizability.Effect;
 import io.registry.server.fault.NodeCalls.Answer;
 import java.nio.charset.StandardCharsets;
@@ -23,7 +23,7 @@ import tools.jackson.databind.JsonNode;
 enum Stored {
 
     /** The state is the MD5 of the text. */
-    CONFIGURATION("/v3/admin/cs/config", Pattern.quote(ConfigOperator.CAS_FAILED)) {
+    CONFIGURATION("/v3/admin/cs/config", Pattern.quote(WriteChecks.CAS_FAILED)) {
         @Override
         Write write(int object, int value, String presumed, Random random) {
             return random.nextInt(6) == 0

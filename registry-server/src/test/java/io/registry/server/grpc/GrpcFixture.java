@@ -15,8 +15,9 @@ import io.registry.server.core.CoreFixture;
 import io.registry.server.core.UnkeptLog;
 import io.registry.server.core.client.ConnectionIds;
 import io.registry.server.core.command.Readiness;
+import io.registry.server.core.config.ConfigLimits;
 import io.registry.server.core.config.ConfigOperator;
-import io.registry.server.core.config.HistoryOperator;
+import io.registry.server.core.config.TextCheck;
 import io.registry.server.diagnostics.HeldBack;
 import io.registry.server.net.Sockets;
 import io.registry.server.net.ip.IpNetworks;
@@ -121,8 +122,8 @@ final class GrpcFixture {
                 () -> 0,
                 () -> 1,
                 () -> true,
-                new ConfigOperator.Limits(1_000, 1_000, new HistoryOperator.Limits(30, Duration.ofDays(30), 1 << 20)),
-                ConfigOperator.TextCheck.NONE,
+                new ConfigLimits(1_000, 1_000, new ConfigLimits.History(30, Duration.ofDays(30), 1 << 20)),
+                TextCheck.NONE,
                 null);
         return new ConfigRequests(configuration, core.configListeners, authorizer, 1 << 20);
     }

@@ -1,7 +1,6 @@
 package io.registry.server.core.config;
 
 import io.registry.server.codec.UntrustedText;
-import io.registry.server.core.config.ConfigOperator.Draft;
 import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigVersion;

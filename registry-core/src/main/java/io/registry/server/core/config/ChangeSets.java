@@ -56,13 +56,16 @@ public final class ChangeSets {
     private final PersistentStore store;
     private final PersistentLog log;
     private final LongSupplier ids;
-    private final ConfigOperator configuration;
+    private final WriteChecks checks;
+    private final HistoryOperator history;
 
-    ChangeSets(PersistentStore store, PersistentLog log, LongSupplier ids, ConfigOperator configuration) {
+    ChangeSets(
+            PersistentStore store, PersistentLog log, LongSupplier ids, WriteChecks checks, HistoryOperator history) {
         this.store = store;
         this.log = log;
         this.ids = ids;
-        this.configuration = configuration;
+        this.checks = checks;
+        this.history = history;
     }
 
     /** Like the other form, for a caller that may change all entries. */
@@ -71,14 +74,14 @@ public final class ChangeSets {
     }
 
     /**
-     * Judges each item, and writes nothing. Call it after {@link ConfigOperator#catchUp}.
+     * Judges each item, and writes nothing. Call it after {@link PersistentLog#catchUp}.
      *
      * @param denial throws {@code FORBIDDEN} if the caller may not have an entry in the set
      * @throws RegistryException for a fault of the whole set, such as too many bytes or new entries
      */
     public Checked check(Origin origin, ChangeSet set, Consumer<ConfigKey> denial) {
         PersistentState state = store.state();
-        WriteContext context = configuration.history().context(origin, set.message());
+        WriteContext context = history.context(origin, set.message());
         List<ConfigStep> steps = new ArrayList<>();
         List<Outcome> outcomes = new ArrayList<>();
         for (Item item : set.items()) {
@@ -94,7 +97,7 @@ public final class ChangeSets {
             }
         }
         checkBytes(steps);
-        configuration.checkRoom(count(outcomes, Action.CREATED) - count(outcomes, Action.DELETED));
+        checks.checkRoom(count(outcomes, Action.CREATED) - count(outcomes, Action.DELETED));
         boolean hasId = steps.size() == outcomes.size() && outcomes.stream().anyMatch(Outcome::changes);
         Result result = new Result(hasId ? ChangeSetMark.idOf(context.writeId()) : null, outcomes);
         return new Checked(result, new ChangeConfigs(steps, context));
@@ -104,8 +107,8 @@ public final class ChangeSets {
         ConfigKey key = item.key();
         ConfigEntry before = state.configuration().get(key);
         ConfigStep step = item.draft() == null
-                ? configuration.history().step(state, key, before, item.version())
-                : ConfigStep.of(key, before, configuration.checked(key, item.draft(), before, ""), ids.getAsLong(), 0);
+                ? history.step(state, key, before, item.version())
+                : ConfigStep.of(key, before, checks.checked(key, item.draft(), before, ""), ids.getAsLong(), 0);
         checkExpected(item.condition(), before);
         Long millis = item.expectedMillis();
         if (millis != null && (before == null || before.changedMillis() != millis)) {

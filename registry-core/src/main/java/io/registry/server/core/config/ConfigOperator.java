@@ -22,7 +22,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletionStage;
@@ -30,8 +29,6 @@ import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,14 +38,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ConfigOperator {
 
-    /** The message that Nacos clients know for a failed compare-and-set. */
-    public static final String CAS_FAILED = "Cas publish fail, server md5 may have changed.";
-
     private final PersistentStore store;
     private final PersistentLog log;
     private final BooleanSupplier complete;
-    private final Limits limits;
-    private final TextCheck textCheck;
+    private final ConfigLimits limits;
+    private final WriteChecks checks;
     private final Drafts drafts;
     private final Encryption encryption;
     private final HistoryOperator history;
@@ -56,79 +50,8 @@ public final class ConfigOperator {
     private final GrayOperator gray;
     private final ChangeSets changeSets;
 
-    /**
-     * An entry as submitted, before validation. Apart from the text, a null component keeps what is stored.
-     *
-     * @param text null if the request had none
-     * @param type read by {@link #type}; a blank one counts as null, and an unknown one as plain text
-     * @param message the reason for the change, which its version keeps; may be empty
-     */
-    public record Draft(
-            @Nullable String text,
-            @Nullable String type,
-            String encryptedDataKey,
-            @Nullable String application,
-            @Nullable String description,
-            @Nullable List<String> tags,
-            String message) {
-
-        /** A draft without a message. */
-        public Draft(
-                @Nullable String text,
-                @Nullable String type,
-                String encryptedDataKey,
-                @Nullable String application,
-                @Nullable String description,
-                @Nullable List<String> tags) {
-            this(text, type, encryptedDataKey, application, description, tags, "");
-        }
-
-        Draft withType(String otherType) {
-            return new Draft(text, otherType, encryptedDataKey, application, description, tags, message);
-        }
-
-        public Draft keepingApplication() {
-            return new Draft(text, type, encryptedDataKey, null, description, tags, message);
-        }
-
-        public Draft withMessage(String otherMessage) {
-            return new Draft(text, type, encryptedDataKey, application, description, tags, otherMessage);
-        }
-
-        public Draft withText(String otherText, String dataKey) {
-            return new Draft(otherText, type, dataKey, application, description, tags, message);
-        }
-    }
-
     /** A change that another registry has recorded; see {@link ConfigVersion}. */
     public record PastVersion(ConfigVersion.Change change, Draft content, String user, String address, long atMillis) {}
-
-    /** The most bytes of one text, and the most entries and gray releases. Concurrent writes can exceed the latter by their number. */
-    public record Limits(int textBytes, int entries, HistoryOperator.Limits history) {
-
-        void checkRoom(int present, int more) {
-            if (more > 0 && present + more > entries) {
-                throw Fault.ENTRIES_FULL.error(
-                        ErrorCode.OVER_LIMIT,
-                        "configuration entries: " + present + " and " + more + " more (expected: at most " + entries
-                                + ")",
-                        entries);
-            }
-        }
-    }
-
-    /** Judges the text of a publication, on the caller's thread. Rollbacks and restores are not checked. */
-    public interface TextCheck {
-        TextCheck NONE = (key, type, text) -> {};
-
-        /** Throws {@link RegistryException} to refuse the publication. */
-        void check(ConfigKey key, String type, String text);
-
-        /** Runs a publication of so many characters where its check may block. */
-        default <T> CompletionStage<T> offload(int chars, Supplier<CompletionStage<T>> publication) {
-            return publication.get();
-        }
-    }
 
     /** How a client's copy relates to an entry. */
     public enum Copy {
@@ -153,43 +76,28 @@ public final class ConfigOperator {
             LongSupplier wallMillis,
             LongSupplier ids,
             BooleanSupplier complete,
-            Limits limits,
+            ConfigLimits limits,
             TextCheck textCheck,
             @Nullable TextCipher cipherAes) {
         this.store = store;
         this.log = log;
         this.complete = complete;
         this.limits = limits;
-        this.textCheck = textCheck;
         this.drafts = new Drafts(store, limits.textBytes());
         this.encryption = new Encryption(cipherAes, limits.textBytes());
+        this.checks = new WriteChecks(store, log, limits, textCheck, encryption);
         this.history = new HistoryOperator(store, log, wallMillis, ids, complete, limits, encryption);
         this.imported = new ImportedHistory(store, log);
-        this.gray = new GrayOperator(store, log, this);
-        this.changeSets = new ChangeSets(store, log, ids, this);
+        this.gray = new GrayOperator(store, log, complete, checks, history);
+        this.changeSets = new ChangeSets(store, log, ids, checks, history);
     }
 
     public int textBytesMax() {
         return limits.textBytes();
     }
 
-    /** Runs a publication for a caller that must not block, since the check of its text may. */
-    public <T> CompletionStage<T> offload(
-            Draft draft, Precondition condition, Supplier<CompletionStage<T>> publication) {
-        // What the caller sent is not validated yet, so any part of it may be long.
-        int chars = Stream.concat(
-                        Stream.of(
-                                draft.text(),
-                                draft.type(),
-                                draft.encryptedDataKey(),
-                                draft.application(),
-                                draft.description(),
-                                condition instanceof Precondition.Md5OrAbsent cas ? cas.md5() : null),
-                        Stream.ofNullable(draft.tags()).flatMap(List::stream))
-                .filter(Objects::nonNull)
-                .mapToInt(String::length)
-                .sum();
-        return textCheck.offload(chars, publication);
+    public WriteChecks checks() {
+        return checks;
     }
 
     public Encryption encryption() {
@@ -237,7 +145,7 @@ public final class ConfigOperator {
     private <T> @Nullable T find(ConfigKey key, Function<ConfigTexts, @Nullable T> part) {
         boolean caughtUp = isComplete();
         T found = part.apply(store.state().texts(key));
-        checkComplete(caughtUp || found != null, key);
+        Completeness.check(caughtUp || found != null, key);
         return found;
     }
 
@@ -253,15 +161,7 @@ public final class ConfigOperator {
 
     /** Throws {@code NO_LEADER} unless this member can tell that {@code what} is absent. */
     public void checkComplete(String what) {
-        checkComplete(isComplete(), what);
-    }
-
-    static void checkComplete(boolean complete, Object what) {
-        if (!complete) {
-            throw new RegistryException(
-                    ErrorCode.NO_LEADER,
-                    "cannot look up " + what + ": this member has not caught up with the Raft log");
-        }
+        Completeness.check(isComplete(), what);
     }
 
     /**
@@ -277,7 +177,7 @@ public final class ConfigOperator {
                 keys.put(entry.id(), key);
             }
         });
-        checkComplete(caughtUp || keys.size() == entryIds.size(), "an entry by its id");
+        Completeness.check(caughtUp || keys.size() == entryIds.size(), "an entry by its id");
         return keys;
     }
 
@@ -341,7 +241,7 @@ public final class ConfigOperator {
     /**
      * Creates or edits an entry. A publication that changes nothing succeeds and adds no version.
      *
-     * @return fails with {@code ILLEGAL_STATE} and {@link #CAS_FAILED} if the condition does not hold
+     * @return fails with {@code ILLEGAL_STATE} and {@link WriteChecks#CAS_FAILED} if the condition does not hold
      */
     public CompletionStage<@Nullable Void> publish(
             Origin origin, ConfigKey key, Draft draft, Precondition.Cas condition) {
@@ -351,10 +251,10 @@ public final class ConfigOperator {
     /** Like the other form, with the application for a new entry whose draft names none. */
     public CompletionStage<@Nullable Void> publish(
             Origin origin, ConfigKey key, Draft draft, Precondition.Cas condition, String defaultApplication) {
-        ConfigEdit edit = admitted(key, draft, defaultApplication);
+        ConfigEdit edit = checks.admitted(key, draft, defaultApplication);
         return log.propose(
                         new ConfigCommand.PublishConfig(key, edit, condition, history.context(origin, draft.message())))
-                .thenAccept(ConfigOperator::checkNoConflict);
+                .thenAccept(WriteChecks::checkNoConflict);
     }
 
     /**
@@ -381,7 +281,7 @@ public final class ConfigOperator {
      */
     public CompletionStage<@Nullable Void> createWithHistory(
             Origin origin, ConfigKey key, Draft draft, List<PastVersion> versions) {
-        ConfigEdit edit = admitted(key, draft, "");
+        ConfigEdit edit = checks.admitted(key, draft, "");
         List<ImportedHistory.Version> past = versions.stream()
                 .map(version -> new ImportedHistory.Version(
                         version.change(),
@@ -402,94 +302,14 @@ public final class ConfigOperator {
         return drafts.edit(draft.encryptedDataKey().isEmpty() ? encryption.encrypt(key, draft, null) : draft, "");
     }
 
-    static void checkNoConflict(CommandResult result) {
-        if (result == CommandResult.CONFLICT) {
-            throw Fault.CONFLICT.error(ErrorCode.ILLEGAL_STATE, CAS_FAILED);
-        }
-    }
-
     /** Completes once reads show every acknowledged write. A write that depends on a read waits for this first. */
     public CompletionStage<@Nullable Void> catchUp() {
         return log.catchUp();
     }
 
-    /** Runs the checks of a write, and lets it count as failed if it is above a limit. A dry run does without. */
-    public <T extends @Nullable Object> T admit(List<Draft> written, Supplier<T> checks) {
-        if (written.stream().anyMatch(drafts::isTooLarge)) {
-            log.refused(new RegistryException(ErrorCode.OVER_LIMIT, "a text is too large"));
-            return checks.get();
-        }
-        try {
-            return checks.get();
-        } catch (RegistryException e) {
-            if (e.code() == ErrorCode.OVER_LIMIT) {
-                log.refused(e);
-            }
-            throw e;
-        }
-    }
-
-    /** Like {@link #checkRoom}, for a write. */
-    public void admit(int more) {
-        var unused = admit(List.of(), () -> {
-            checkRoom(more);
-            return more;
-        });
-    }
-
-    private ConfigEdit admitted(ConfigKey key, Draft draft, String defaultApplication) {
-        ConfigEdit edit = admit(List.of(draft), () -> checked(key, draft, defaultApplication));
-        if (!store.state().configuration().containsKey(key)) {
-            admit(1);
-        }
-        return edit;
-    }
-
-    /** Refuses a write if {@link #publish} would reject its draft under any key. */
-    public void check(Draft draft) {
-        var unused = admit(List.of(draft), () -> drafts.edit(draft, ""));
-    }
-
-    /** Throws if {@link #publish} would reject the key, the draft or its text. */
-    public void check(ConfigKey key, Draft draft) {
-        var unused = checked(key, draft, "");
-    }
-
     /** Returns the entry that {@link #publish} would store in place of {@code before}. Writes nothing. */
     public ConfigEntry preview(Origin origin, ConfigKey key, Draft draft, ConfigEntry before) {
         return drafts.edit(encryption.encrypt(key, draft, before), "").applyTo(before, history.context(origin));
-    }
-
-    private ConfigEdit checked(ConfigKey key, Draft draft, String defaultApplication) {
-        return checked(key, draft, store.state().configuration().get(key), defaultApplication);
-    }
-
-    ConfigEdit checked(ConfigKey key, Draft draft, @Nullable ConfigEntry before, String defaultApplication) {
-        ConfigNames.key(key.namespace(), key.group(), key.dataId());
-        if (before == null && ConfigNames.isDots(key)) {
-            throw Fault.DOTS_AS_NAME.invalid(
-                    "group/dataId: " + key.group() + "/" + key.dataId() + " (expected: names other than . and ..)");
-        }
-        ConfigEdit edit = drafts.edit(encryption.encrypt(key, draft, before), defaultApplication);
-        if (edit.encryptedDataKey().isEmpty()) {
-            textCheck.check(key, edit.typeAfter(before), edit.text());
-        }
-        return edit;
-    }
-
-    /** Runs a write once a stored text has passed the check of a publication. Does not block. */
-    <T> CompletionStage<T> whenWellFormed(ConfigKey key, ConfigEntry entry, Supplier<CompletionStage<T>> write) {
-        return textCheck.offload(entry.content().length(), () -> {
-            if (entry.encryptedDataKey().isEmpty()) {
-                textCheck.check(key, entry.type(), entry.text());
-            }
-            return write.get();
-        });
-    }
-
-    /** Throws {@code OVER_LIMIT} if so many new entries would be too many. */
-    public void checkRoom(int more) {
-        limits.checkRoom(store.state().textCount(), more);
     }
 
     /** Returns the type that a name or file extension stands for, in any case; null if it is unknown. */
@@ -521,6 +341,6 @@ public final class ConfigOperator {
     public CompletionStage<@Nullable Void> remove(
             Origin origin, ConfigKey key, Precondition.Cas condition, String message) {
         return log.propose(new ConfigCommand.DeleteConfig(key, condition, history.context(origin, message)))
-                .thenAccept(ConfigOperator::checkNoConflict);
+                .thenAccept(WriteChecks::checkNoConflict);
     }
 }

@@ -39,7 +39,7 @@ record Drafts(PersistentStore store, int textBytesMax) {
         return TYPES.contains(name) ? name : EXTENSIONS.get(name);
     }
 
-    ConfigEdit edit(ConfigOperator.Draft draft, String defaultApplication) {
+    ConfigEdit edit(Draft draft, String defaultApplication) {
         String text = draft.text();
         if (text == null || text.isBlank()) {
             throw Fault.EMPTY_TEXT.on(invalid(
@@ -63,7 +63,7 @@ record Drafts(PersistentStore store, int textBytesMax) {
                 tags(draft.tags()));
     }
 
-    boolean isTooLarge(ConfigOperator.Draft draft) {
+    boolean isTooLarge(Draft draft) {
         String text = draft.text();
         return text != null
                 && 3L * text.length() > textBytesMax

@@ -1,8 +1,8 @@
 package io.registry.server.core.config;
 
-import io.registry.server.core.config.ConfigOperator.Draft;
 import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
@@ -71,7 +71,8 @@ public final class Encryption {
             plainMd5s.clear();
         }
         return plainMd5s.computeIfAbsent(
-                entry.md5() + entry.encryptedDataKey(), unused -> ConfigOperator.md5(text(key, entry)));
+                entry.md5() + entry.encryptedDataKey(),
+                unused -> Drafts.md5(text(key, entry).getBytes(StandardCharsets.UTF_8)));
     }
 
     /** Encrypts a draft without a key, and checks one with a key. An unchanged text keeps its ciphertext, so no listener wakes. */

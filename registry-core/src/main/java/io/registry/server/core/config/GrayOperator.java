@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
@@ -30,7 +31,7 @@ import org.pcollections.TreePMap;
 /**
  * Starts, changes and ends gray releases. A write fails like a publication if an expected MD5 differs.
  *
- * <p><b>Threading</b>: thread-safe; blocks only where the {@link ConfigOperator.TextCheck} does.
+ * <p><b>Threading</b>: thread-safe; blocks only where the {@link TextCheck} does.
  */
 public final class GrayOperator {
 
@@ -41,12 +42,21 @@ public final class GrayOperator {
 
     private final PersistentStore store;
     private final PersistentLog log;
-    private final ConfigOperator configuration;
+    private final BooleanSupplier complete;
+    private final WriteChecks checks;
+    private final HistoryOperator history;
 
-    GrayOperator(PersistentStore store, PersistentLog log, ConfigOperator configuration) {
+    GrayOperator(
+            PersistentStore store,
+            PersistentLog log,
+            BooleanSupplier complete,
+            WriteChecks checks,
+            HistoryOperator history) {
         this.store = store;
         this.log = log;
-        this.configuration = configuration;
+        this.complete = complete;
+        this.checks = checks;
+        this.history = history;
     }
 
     /**
@@ -55,13 +65,13 @@ public final class GrayOperator {
      * @throws RegistryException {@code NO_LEADER} if this member has not caught up
      */
     public List<Map.Entry<ConfigKey, GrayRelease>> within(String namespace) {
-        configuration.checkComplete("the gray releases of a namespace");
+        Completeness.check(complete.getAsBoolean(), "the gray releases of a namespace");
         return store.state().gray().within(ConfigNames.namespace(namespace));
     }
 
     /** Returns a release's text for each entry that has no base text. Fails like {@link #within}. */
     public SortedMap<ConfigKey, ConfigEntry> withoutBase() {
-        configuration.checkComplete("the gray releases");
+        Completeness.check(complete.getAsBoolean(), "the gray releases");
         PersistentState state = store.state();
         return TreePMap.from(state.gray()
                 .all()
@@ -82,16 +92,15 @@ public final class GrayOperator {
             ConfigKey key,
             String name,
             @Nullable GrayRule rule,
-            ConfigOperator.Draft draft,
+            Draft draft,
             Precondition.Cas condition) {
         GrayRules.name(name);
         ConfigTexts texts = store.state().texts(key);
-        ConfigEdit edit =
-                draft.text() == null ? null : configuration.admit(List.of(draft), () -> checked(texts, name, draft));
+        ConfigEdit edit = draft.text() == null ? null : checks.admit(List.of(draft), () -> checked(texts, name, draft));
         if (edit != null && texts.gray().named(name) == null) {
-            configuration.admit(1);
+            checks.admit(1);
         }
-        WriteContext context = configuration.history().context(origin, draft.message());
+        WriteContext context = history.context(origin, draft.message());
         return log.propose(new ConfigCommand.PublishGray(key, name, rule, edit, condition, context))
                 .thenAccept(result -> {
                     if (result == CommandResult.CONFLICT
@@ -112,19 +121,19 @@ public final class GrayOperator {
 
     /** Starts or changes a release as Nacos's calls do, which always give rule and text. */
     public CompletionStage<@Nullable Void> publish(
-            Origin origin, ConfigKey key, GrayRule rule, ConfigOperator.Draft draft, Precondition.Cas condition) {
+            Origin origin, ConfigKey key, GrayRule rule, Draft draft, Precondition.Cas condition) {
         if (draft.text() == null) {
-            configuration.check(draft);
+            checks.check(draft);
         }
         return publish(origin, key, rule.name(), rule, draft, condition);
     }
 
-    private ConfigEdit checked(ConfigTexts texts, String name, ConfigOperator.Draft draft) {
+    private ConfigEdit checked(ConfigTexts texts, String name, Draft draft) {
         ConfigEntry plain = texts.plain();
         GrayRelease present = texts.gray().named(name);
         ConfigEntry before = present == null ? plain : present.entry();
         if (plain == null) {
-            return configuration.checked(texts.key(), draft, before, "");
+            return checks.checked(texts.key(), draft, before, "");
         }
         String asked = draft.type() == null ? null : Drafts.type(draft.type());
         // Clients send the plain type when their caller has named none, so it contradicts no other.
@@ -132,7 +141,7 @@ public final class GrayOperator {
         if (!type.equals(plain.type()) && !plain.type().equals(ConfigEdit.PLAIN_TEXT)) {
             throw Drafts.invalid("type", asked, plain.type() + ", since a gray release has the type of its entry");
         }
-        return configuration.checked(texts.key(), draft.withType(type), before, "");
+        return checks.checked(texts.key(), draft.withType(type), before, "");
     }
 
     /**
@@ -158,13 +167,12 @@ public final class GrayOperator {
                             .orElse(names.get(0));
                     return proposeStop(origin, key, name, condition, message);
                 })
-                .thenAccept(ConfigOperator::checkNoConflict);
+                .thenAccept(WriteChecks::checkNoConflict);
     }
 
     private CompletionStage<CommandResult> proposeStop(
             Origin origin, ConfigKey key, String name, Precondition.Cas condition, String message) {
-        return log.propose(new ConfigCommand.StopGray(
-                key, name, condition, configuration.history().context(origin, message)));
+        return log.propose(new ConfigCommand.StopGray(key, name, condition, history.context(origin, message)));
     }
 
     /**
@@ -181,7 +189,7 @@ public final class GrayOperator {
             Precondition.Exact ofBase,
             String message) {
         GrayRules.name(name);
-        WriteContext context = configuration.history().context(origin, message);
+        WriteContext context = history.context(origin, message);
         return log.whenCurrent(() -> {
                     PersistentState state = store.state();
                     ConfigTexts texts = state.texts(key);
@@ -199,7 +207,7 @@ public final class GrayOperator {
                     ConfigEntry promoted = release.promoted(texts.plain());
                     return promoted.type().equals(release.entry().type())
                             ? log.propose(command)
-                            : configuration.whenWellFormed(key, promoted, () -> log.propose(command));
+                            : checks.whenWellFormed(key, promoted, () -> log.propose(command));
                 })
                 .thenAccept(result -> {
                     ConfigEntry plain = store.state().configuration().get(key);
@@ -237,6 +245,6 @@ public final class GrayOperator {
             throw Fault.NO_RELEASE.error(
                     ErrorCode.NOT_FOUND, "grayName: " + name + " (expected: a gray release of " + key + ")", name);
         }
-        ConfigOperator.checkNoConflict(result);
+        WriteChecks.checkNoConflict(result);
     }
 }

@@ -22,7 +22,6 @@ import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.core.persistent.PersistentStore;
 import io.registry.server.core.persistent.Rewind;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -48,21 +47,12 @@ public final class HistoryOperator {
     /** How often a rewind without a token plans anew because another write came between. */
     private static final int REWIND_ATTEMPTS = 3;
 
-    /**
-     * The bounds that this member puts into its commands.
-     *
-     * @param versions for each entry
-     * @param age does not apply to the last three versions of an entry
-     * @param bytes for all versions
-     */
-    public record Limits(int versions, Duration age, long bytes) {}
-
     private final PersistentStore store;
     private final PersistentLog log;
     private final LongSupplier wallMillis;
     private final LongSupplier ids;
     private final BooleanSupplier complete;
-    private final ConfigOperator.Limits limits;
+    private final ConfigLimits limits;
     private final Encryption encryption;
 
     HistoryOperator(
@@ -71,7 +61,7 @@ public final class HistoryOperator {
             LongSupplier wallMillis,
             LongSupplier ids,
             BooleanSupplier complete,
-            ConfigOperator.Limits limits,
+            ConfigLimits limits,
             Encryption encryption) {
         this.store = store;
         this.log = log;
@@ -86,7 +76,7 @@ public final class HistoryOperator {
     public List<ConfigVersion> versions(ConfigKey key) {
         boolean caughtUp = complete.getAsBoolean();
         List<ConfigVersion> versions = changes(store.state(), key);
-        ConfigOperator.checkComplete(caughtUp || !versions.isEmpty(), "the history of " + key);
+        Completeness.check(caughtUp || !versions.isEmpty(), "the history of " + key);
         return versions;
     }
 
@@ -98,7 +88,7 @@ public final class HistoryOperator {
     public @Nullable ConfigVersion version(long id) {
         boolean caughtUp = complete.getAsBoolean();
         ConfigVersion version = change(store.state(), id);
-        ConfigOperator.checkComplete(caughtUp || version != null, "version " + id);
+        Completeness.check(caughtUp || version != null, "version " + id);
         return version;
     }
 
@@ -114,7 +104,7 @@ public final class HistoryOperator {
                 .filter(version -> version.change() == ConfigVersion.Change.DELETED)
                 .sorted(Comparator.comparingLong(ConfigVersion::id).reversed())
                 .toList();
-        ConfigOperator.checkComplete(caughtUp || !deleted.isEmpty(), "deleted entries");
+        Completeness.check(caughtUp || !deleted.isEmpty(), "deleted entries");
         return deleted;
     }
 
@@ -144,7 +134,7 @@ public final class HistoryOperator {
     /** Returns the versions of base texts that are left of a change set. Throws {@code NOT_FOUND} if there is none. */
     public List<ConfigVersion> changeSet(String namespace, String id) {
         String name = ConfigNames.namespace(namespace);
-        ConfigOperator.checkComplete(complete.getAsBoolean(), "a change set");
+        Completeness.check(complete.getAsBoolean(), "a change set");
         PersistentState state = store.state();
         List<ConfigVersion> changes = state.history().ofChangeSet(id).stream()
                 .filter(write -> write.gray() == null && write.key().namespace().equals(name))
@@ -223,7 +213,7 @@ public final class HistoryOperator {
                     if (result == CommandResult.ABSENT) {
                         throw absent(key, version.id());
                     }
-                    ConfigOperator.checkNoConflict(result);
+                    WriteChecks.checkNoConflict(result);
                 });
     }
 
@@ -273,7 +263,7 @@ public final class HistoryOperator {
     /** Returns what {@link #rewind} would do now. Scans the namespace. */
     public Rewind preview(String namespace, long atMillis) {
         ConfigNames.namespace(namespace);
-        ConfigOperator.checkComplete(complete.getAsBoolean(), "the history of a namespace");
+        Completeness.check(complete.getAsBoolean(), "the history of a namespace");
         return Rewind.plan(store.state(), namespace, atMillis, wallMillis.getAsLong(), HistoryRules.CURRENT);
     }
 

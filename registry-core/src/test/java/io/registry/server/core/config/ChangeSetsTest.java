@@ -190,14 +190,10 @@ class ChangeSetsTest {
 
     @Test
     void aVersionThatTheHistoryHasDroppedIsRestoredWhole() {
-        write(Item.put(
-                A, Precondition.ABSENT, new ConfigOperator.Draft("{}", "json", "", "shop", "about", List.of("x"))));
+        write(Item.put(A, Precondition.ABSENT, new Draft("{}", "json", "", "shop", "about", List.of("x"))));
         ConfigVersion first = store.state().history().versions(A).get(0);
         for (int i = 0; i < 3; i++) {
-            write(Item.put(
-                    A,
-                    Precondition.ofExpectedMd5(md5(A)),
-                    new ConfigOperator.Draft("a: " + i, "yaml", "", "", "", List.of())));
+            write(Item.put(A, Precondition.ofExpectedMd5(md5(A)), new Draft("a: " + i, "yaml", "", "", "", List.of())));
         }
         assertThat(store.state().history().version(first.id())).isNull();
 
@@ -248,9 +244,8 @@ class ChangeSetsTest {
                 () -> 1_000 + lastId,
                 () -> ++lastId,
                 () -> true,
-                new ConfigOperator.Limits(
-                        2 << 20, entriesMax, new HistoryOperator.Limits(3, Duration.ofHours(1), 1 << 20)),
-                ConfigOperator.TextCheck.NONE,
+                new ConfigLimits(2 << 20, entriesMax, new ConfigLimits.History(3, Duration.ofHours(1), 1 << 20)),
+                TextCheck.NONE,
                 null);
     }
 
@@ -288,7 +283,7 @@ class ChangeSetsTest {
         return entry == null ? "" : entry.md5();
     }
 
-    private static ConfigOperator.Draft draft(String text) {
-        return new ConfigOperator.Draft(text, null, "", null, null, null);
+    private static Draft draft(String text) {
+        return new Draft(text, null, "", null, null, null);
     }
 }

@@ -55,7 +55,7 @@ class ConfigOperatorTest {
 
     @Test
     void publishKeepsOmittedFields() {
-        publish(new ConfigOperator.Draft("a: 1", "YML", "", "shop", "about", List.of("x")), "");
+        publish(new Draft("a: 1", "YML", "", "shop", "about", List.of("x")), "");
         long id = entry().id();
         await(configuration.publish(ALICE, KEY, text("a: 2"), Precondition.ANY, "caller"));
 
@@ -77,7 +77,7 @@ class ConfigOperatorTest {
         publish(text("one"), "");
         publish(text("one"), entry().md5());
 
-        assertThatThrownBy(() -> publish(text("one"), "other")).hasMessageContaining(ConfigOperator.CAS_FAILED);
+        assertThatThrownBy(() -> publish(text("one"), "other")).hasMessageContaining(WriteChecks.CAS_FAILED);
         assertThat(store.state()).isSameAs(before);
     }
 
@@ -191,8 +191,7 @@ class ConfigOperatorTest {
             time.advance(Duration.ofSeconds(1));
             String text = write.replaceFirst("^[12]", "");
             String message = text.equals(write) ? "" : Heal.message(write.charAt(0) - '0', "");
-            ConfigOperator.Draft draft =
-                    text(text.replace("P", "registry-rollback: ")).withMessage(message);
+            Draft draft = text(text.replace("P", "registry-rollback: ")).withMessage(message);
             await(
                     text.equals("-")
                             ? member.remove(ALICE, KEY, Precondition.ANY, message)
@@ -202,7 +201,7 @@ class ConfigOperatorTest {
 
     @Test
     void aDeletedEntryComesBackWhole() {
-        publish(new ConfigOperator.Draft("{}", "json", "", "shop", "about", List.of("x")), "");
+        publish(new Draft("{}", "json", "", "shop", "about", List.of("x")), "");
         ConfigEntry before = entry();
         await(configuration.remove(ALICE, KEY));
         long version = history.deleted("").get(0).id();
@@ -211,7 +210,7 @@ class ConfigOperatorTest {
                 .hasMessageContaining("version: " + version);
         assertThatThrownBy(() -> await(history.rollBack(
                         ALICE, history.restorable(KEY, version), new Precondition.Md5(before.md5()), "")))
-                .hasMessageContaining(ConfigOperator.CAS_FAILED);
+                .hasMessageContaining(WriteChecks.CAS_FAILED);
         await(history.rollBack(ALICE, history.restorable(KEY, version), Precondition.ABSENT, ""));
 
         assertThat(entry()).usingRecursiveComparison().ignoringFields("writeId").isEqualTo(before);
@@ -280,7 +279,7 @@ class ConfigOperatorTest {
         publish(text("one"), "");
 
         assertThatThrownBy(() -> await(configuration.remove(ALICE, KEY, Precondition.ofCasMd5("other"), "")))
-                .hasMessageContaining(ConfigOperator.CAS_FAILED);
+                .hasMessageContaining(WriteChecks.CAS_FAILED);
         await(configuration.remove(ALICE, KEY, Precondition.ofCasMd5(entry().md5()), ""));
 
         assertThat(configuration.get(KEY)).isNull();
@@ -403,9 +402,8 @@ class ConfigOperatorTest {
                 () -> time.wallMillis() + aheadMillis,
                 () -> ++lastId,
                 () -> true,
-                new ConfigOperator.Limits(
-                        2 << 20, 10, new HistoryOperator.Limits(versions, Duration.ofHours(1), 1 << 20)),
-                ConfigOperator.TextCheck.NONE,
+                new ConfigLimits(2 << 20, 10, new ConfigLimits.History(versions, Duration.ofHours(1), 1 << 20)),
+                TextCheck.NONE,
                 null);
     }
 
@@ -424,16 +422,16 @@ class ConfigOperatorTest {
                 time::wallMillis,
                 () -> ++lastId,
                 () -> true,
-                new ConfigOperator.Limits(2 << 20, 10, new HistoryOperator.Limits(30, Duration.ofHours(1), 1 << 20)),
-                ConfigOperator.TextCheck.NONE,
+                new ConfigLimits(2 << 20, 10, new ConfigLimits.History(30, Duration.ofHours(1), 1 << 20)),
+                TextCheck.NONE,
                 cipher);
     }
 
-    private static ConfigOperator.Draft text(String text) {
-        return new ConfigOperator.Draft(text, null, "", null, null, null);
+    private static Draft text(String text) {
+        return new Draft(text, null, "", null, null, null);
     }
 
-    private void publish(ConfigOperator.Draft draft, String replaces) {
+    private void publish(Draft draft, String replaces) {
         await(configuration.publish(ALICE, KEY, draft, Precondition.ofCasMd5(replaces)));
     }
 

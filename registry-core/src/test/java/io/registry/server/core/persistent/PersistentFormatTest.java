@@ -119,7 +119,6 @@ class PersistentFormatTest {
             MARK,
             new AdminCommand.ClearImportMarks(),
             new ConfigCommand.DeleteConfig(CONFIG, CONTEXT),
-            new ConfigCommand.DeleteConfig(CONFIG, new Precondition.Md5OrAbsent("md5"), CONTEXT),
             new ConfigCommand.DescribeConfig(CONFIG, "", List.of(), CONTEXT),
             new ConfigCommand.RollBackConfig(CONFIG, 27, Precondition.ABSENT, CONTEXT),
             new ConfigCommand.RewindNamespace("dev", 28, "token", CONTEXT),
@@ -277,6 +276,14 @@ class PersistentFormatTest {
     @MethodSource("samples")
     void aLogEntryKeepsItsBytes(PersistentCommand command) throws IOException {
         byte[] bytes = Golden.verified("command." + command.getClass().getSimpleName(), CommandCodec.encode(command));
+
+        assertThat(CommandCodec.decode(ByteBuffer.wrap(bytes))).isEqualTo(command);
+    }
+
+    @Test
+    void aConditionalDeletionKeepsItsBytes() throws IOException {
+        var command = new ConfigCommand.DeleteConfig(CONFIG, new Precondition.Md5OrAbsent("md5"), CONTEXT);
+        byte[] bytes = Golden.verified("command.DeleteConfigIf", CommandCodec.encode(command));
 
         assertThat(CommandCodec.decode(ByteBuffer.wrap(bytes))).isEqualTo(command);
     }

@@ -4,6 +4,7 @@ import io.registry.server.core.model.config.ChunkedText;
 import io.registry.server.core.model.config.ConfigVersion;
 import io.registry.server.core.model.config.GrayRule;
 import io.registry.server.core.model.config.HistoryRules;
+import io.registry.server.core.model.config.Precondition;
 import io.registry.server.core.model.naming.HealthCheck;
 import io.registry.server.core.model.naming.OverrideTarget;
 import io.registry.server.testkit.RandomText;
@@ -106,6 +107,10 @@ public final class RandomCommands {
             return CHANGES.get(random.nextInt(CHANGES.size()));
         } else if (type == HistoryRules.class) {
             return RULES.get(random.nextInt(RULES.size()));
+        } else if (type == Precondition.Cas.class) {
+            return random.nextInt(5) == 0 ? Precondition.ABSENT : Precondition.ofCasMd5(text());
+        } else if (type == Precondition.Exact.class) {
+            return random.nextInt(3) == 0 ? Precondition.ANY : Precondition.ofExpectedMd5(text());
         } else if (type == GrayRule.class) {
             return switch (random.nextInt(3)) {
                 case 0 -> new GrayRule(text(), GrayRule.Kind.ADDRESSES, "127.0.0.1,fd00::/" + random.nextInt(129));

@@ -3,6 +3,7 @@ package io.registry.server.api.config;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.core.config.ConfigOperator;
+import io.registry.server.core.config.Draft;
 import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.syntax.CheckQueue;
@@ -51,7 +52,7 @@ final class ArchiveSyntax {
         List<Malformed> malformed = new ArrayList<>();
         List<Malformed> warnings = new ArrayList<>();
         int unchecked = 0;
-        for (Map.Entry<ConfigKey, ConfigOperator.Draft> each : archive.entries().entrySet()) {
+        for (Map.Entry<ConfigKey, Draft> each : archive.entries().entrySet()) {
             ConfigKey key = each.getKey();
             Syntax syntax = syntax(key, each.getValue());
             if (syntax == null) {
@@ -86,7 +87,7 @@ final class ArchiveSyntax {
         return new Malformed(key.group(), key.dataId(), error.line(), error.column(), error.message(), error.fault());
     }
 
-    private @Nullable Syntax syntax(ConfigKey key, ConfigOperator.Draft draft) {
+    private @Nullable Syntax syntax(ConfigKey key, Draft draft) {
         ConfigEntry stored = configuration.get(key);
         String type = Objects.requireNonNullElse(draft.type(), stored == null ? "" : stored.type());
         return draft.encryptedDataKey().isEmpty() ? WellFormedTexts.syntaxOf(key, type) : null;

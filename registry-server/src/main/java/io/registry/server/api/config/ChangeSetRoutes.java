@@ -5,6 +5,7 @@ import io.registry.server.core.config.ChangeSet;
 import io.registry.server.core.config.ChangeSets;
 import io.registry.server.core.config.ConfigNames;
 import io.registry.server.core.config.ConfigOperator;
+import io.registry.server.core.config.Draft;
 import io.registry.server.core.config.Heal;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.Precondition;
@@ -102,11 +103,13 @@ final class ChangeSetRoutes {
     private Response apply(HttpCall call) {
         ChangeSet set = read(call, Rule.OPERATE, true);
         Heal heal = call.params().get(Rollbacks.HEAL);
-        ChangeSets.Checked checked = configuration.admit(
-                set.items().stream()
-                        .flatMap(item -> Stream.ofNullable(item.draft()))
-                        .toList(),
-                () -> changeSets.check(call, set, Rule.OPERATE));
+        ChangeSets.Checked checked = configuration
+                .checks()
+                .admit(
+                        set.items().stream()
+                                .flatMap(item -> Stream.ofNullable(item.draft()))
+                                .toList(),
+                        () -> changeSets.check(call, set, Rule.OPERATE));
         if (heal != null) {
             return rollbacks.apply(call, heal, set, checked, true);
         }
@@ -159,7 +162,7 @@ final class ChangeSetRoutes {
         Long nid = entry.nid();
         boolean delete = Boolean.TRUE.equals(entry.delete());
         if (!delete && nid == null) {
-            var draft = new ConfigOperator.Draft(
+            var draft = new Draft(
                     entry.content(),
                     entry.type(),
                     Objects.requireNonNullElse(dataKey, ""),

@@ -1,6 +1,7 @@
 package io.registry.server.api.config;
 
 import io.registry.server.core.config.ConfigOperator;
+import io.registry.server.core.config.Draft;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.http.Access;
 import io.registry.server.http.HttpCall;
@@ -32,9 +33,9 @@ record CheckRoutes(ConfigOperator configuration) {
 
     private Response check(HttpCall call) {
         ConfigKey key = call.params().get(ConfigParams.KEY);
-        ConfigOperator.Draft draft = call.params().get(ConfigCalls.DRAFT);
+        Draft draft = call.params().get(ConfigCalls.DRAFT);
         if (draft.text() != null) {
-            configuration.check(key, draft);
+            configuration.checks().check(key, draft);
         }
         checkRoom(call, configuration);
         return EntryOperations.TRUE;
@@ -42,6 +43,6 @@ record CheckRoutes(ConfigOperator configuration) {
 
     static void checkRoom(HttpCall call, ConfigOperator configuration) {
         // The sum with the present entries must fit an int.
-        configuration.checkRoom((int) Math.min(call.params().get(NEW_ENTRIES), Integer.MAX_VALUE / 2));
+        configuration.checks().checkRoom((int) Math.min(call.params().get(NEW_ENTRIES), Integer.MAX_VALUE / 2));
     }
 }

@@ -7,6 +7,7 @@ import io.registry.server.archive.ArchiveMetadata;
 import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.config.ConfigNames;
 import io.registry.server.core.config.ConfigOperator;
+import io.registry.server.core.config.Draft;
 import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
@@ -39,8 +40,7 @@ import org.jspecify.annotations.Nullable;
  * @param unrecognized files that are no entries, and described entries that have no file
  * @param invalid files that are entries but cannot be stored, with the reasons
  */
-record ConfigArchive(
-        Map<ConfigKey, ConfigOperator.Draft> entries, List<String> unrecognized, Map<String, Fault.Note> invalid) {
+record ConfigArchive(Map<ConfigKey, Draft> entries, List<String> unrecognized, Map<String, Fault.Note> invalid) {
     static final int ENTRIES_MAX = 10_000;
 
     /** Of all files, unpacked, with their names. */
@@ -52,7 +52,7 @@ record ConfigArchive(
     /** The zip comment of a file that is an entry although its name suggests otherwise. The older format lists none. */
     private static final String IS_ENTRY = "configuration entry";
 
-    static ConfigArchive of(Map<ConfigKey, ConfigOperator.Draft> entries) {
+    static ConfigArchive of(Map<ConfigKey, Draft> entries) {
         return new ConfigArchive(entries, List.of(), Map.of());
     }
 
@@ -108,8 +108,7 @@ record ConfigArchive(
      * @param check throws for an entry that cannot be stored
      * @param lenient whether such an entry is listed as invalid, instead of failing the whole archive
      */
-    static ConfigArchive read(
-            byte[] zip, String namespace, BiConsumer<ConfigKey, ConfigOperator.Draft> check, boolean lenient) {
+    static ConfigArchive read(byte[] zip, String namespace, BiConsumer<ConfigKey, Draft> check, boolean lenient) {
         Unpacked unpacked = new Unpacked(zip);
         NavigableMap<String, byte[]> files = unpacked.files;
         List<String> unrecognized = new ArrayList<>();
@@ -121,7 +120,7 @@ record ConfigArchive(
                 ArchiveMetadata.applications(take(files, ArchiveMetadata.V1), ConfigArchive::checkEntries);
         items.keySet().forEach(unpacked::addIfClutter);
         checkEntries(files.size());
-        Map<ConfigKey, ConfigOperator.Draft> entries = new LinkedHashMap<>();
+        Map<ConfigKey, Draft> entries = new LinkedHashMap<>();
         Map<String, Fault.Note> invalid = new LinkedHashMap<>();
         for (var file = files.pollFirstEntry(); file != null; file = files.pollFirstEntry()) {
             String name = file.getKey();
@@ -137,9 +136,9 @@ record ConfigArchive(
             try {
                 String text = text(file.getValue());
                 ConfigKey key = ConfigNames.key(namespace, path[0], path[1]);
-                ConfigOperator.Draft draft = described
+                Draft draft = described
                         ? listed(text, key, item)
-                        : new ConfigOperator.Draft(
+                        : new Draft(
                                 text,
                                 extension(key),
                                 "",
@@ -170,10 +169,10 @@ record ConfigArchive(
     }
 
     /** Nacos 3.0 and older export no tags, so their absence keeps those that are stored. */
-    private static ConfigOperator.Draft listed(String text, ConfigKey key, Map<String, String> item) {
+    private static Draft listed(String text, ConfigKey key, Map<String, String> item) {
         String type = ConfigOperator.type(item.getOrDefault("type", ""));
         String tags = item.get("configTags");
-        return new ConfigOperator.Draft(
+        return new Draft(
                 text,
                 type == null ? extension(key) : type,
                 item.getOrDefault("encryptedDataKey", ""),

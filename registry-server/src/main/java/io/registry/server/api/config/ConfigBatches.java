@@ -8,6 +8,7 @@ import io.registry.server.auth.Rule;
 import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.config.ConfigNames;
 import io.registry.server.core.config.ConfigOperator;
+import io.registry.server.core.config.Draft;
 import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
@@ -114,12 +115,12 @@ final class ConfigBatches {
 
     /** Refuses what the clone would refuse. It also tells of the entries in the way, so they must be readable. */
     ImportPreview previewCopy(HttpCall call) {
-        Map<ConfigKey, ConfigOperator.Draft> drafts = drafts(call, AdminCopy[].class, AdminCopy::asCopy);
+        Map<ConfigKey, Draft> drafts = drafts(call, AdminCopy[].class, AdminCopy::asCopy);
         authorize(policy, call, Rule.INSPECT, drafts.keySet());
         return ImportPreview.of(ConfigArchive.of(drafts), configuration, call.origin());
     }
 
-    private <T> Map<ConfigKey, ConfigOperator.Draft> drafts(HttpCall call, Class<T[]> type, Function<T, Copy> asCopy) {
+    private <T> Map<ConfigKey, Draft> drafts(HttpCall call, Class<T[]> type, Function<T, Copy> asCopy) {
         String namespace = call.params().get(TARGET_NAMESPACE);
         List<T> items = Arrays.asList(call.json(type));
         if (items.isEmpty() || items.size() > ConfigParams.IDS_MAX || items.contains(null)) {
@@ -132,7 +133,7 @@ final class ConfigBatches {
                 configuration.keysOf(copies.stream().map(Copy::cfgId).collect(Collectors.toSet()));
         authorizeUnnamed(policy, call, Rule.INSPECT, sources.values());
         checkSource(source(call), sources.values());
-        Map<ConfigKey, ConfigOperator.Draft> drafts = new LinkedHashMap<>();
+        Map<ConfigKey, Draft> drafts = new LinkedHashMap<>();
         // One state, so that a clone has no half of a change set.
         Map<ConfigKey, ConfigEntry> all = configuration.all();
         long chars = 0;
@@ -162,7 +163,7 @@ final class ConfigBatches {
                     "texts of " + chars + " characters",
                     "at most " + ConfigArchive.BYTES_MAX + "; clone fewer"));
         }
-        drafts.forEach(configuration::check);
+        drafts.forEach(configuration.checks()::check);
         return drafts;
     }
 

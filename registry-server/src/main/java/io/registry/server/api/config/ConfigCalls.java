@@ -4,8 +4,10 @@ import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.audit.WriteOutcomes;
 import io.registry.server.core.config.ConfigOperator;
+import io.registry.server.core.config.Draft;
 import io.registry.server.core.config.GrayOperator;
 import io.registry.server.core.config.GrayRules;
+import io.registry.server.core.config.WriteChecks;
 import io.registry.server.core.event.Origin;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.model.Fault;
@@ -88,8 +90,8 @@ final class ConfigCalls {
             .map(ConfigOperator::tags);
 
     /** {@link #publish} reports a missing content. */
-    static final ParamGroup<ConfigOperator.Draft> DRAFT = ParamGroup.of(
-            params -> new ConfigOperator.Draft(
+    static final ParamGroup<Draft> DRAFT = ParamGroup.of(
+            params -> new Draft(
                     params.get(CONTENT),
                     params.get(TYPE),
                     params.get(DATA_KEY),
@@ -205,7 +207,7 @@ final class ConfigCalls {
 
     /** Publishes the base text, or with a rule a gray release. */
     void publish(HttpCall call, ConfigKey key, @Nullable GrayRule rule) {
-        ConfigOperator.Draft draft = draft(call);
+        Draft draft = draft(call);
         String text = draft.text();
         // Typed clients switch on this code. Version 1 has none, and keeps the message of the core.
         if ((text == null || text.isBlank()) && !call.path().startsWith("/v1/")) {
@@ -222,8 +224,8 @@ final class ConfigCalls {
     }
 
     /** Nacos's SDKs, which name their version, send a blank application when their caller has given none. */
-    static ConfigOperator.Draft draft(HttpCall call) {
-        ConfigOperator.Draft draft = call.params().get(DRAFT);
+    static Draft draft(HttpCall call) {
+        Draft draft = call.params().get(DRAFT);
         boolean unset = "".equals(draft.application())
                 && !call.params().get(CLEAR_APPLICATION)
                 && !call.header("Client-Version").isEmpty();
@@ -290,11 +292,11 @@ final class ConfigCalls {
 
     /** Returns the error for a failed compare-and-set. Clients recognize it by its status. */
     private static RejectedRequest casFailed(HttpCall call) {
-        String text = "caused: " + ConfigOperator.CAS_FAILED + ";";
+        String text = "caused: " + WriteChecks.CAS_FAILED + ";";
         return new RejectedRequest(
                 call.path().startsWith("/v1/")
                         ? Response.text(500, text)
-                        : ResultBody.error(500, ResultBody.Code.CONFLICT, ConfigOperator.CAS_FAILED));
+                        : ResultBody.error(500, ResultBody.Code.CONFLICT, WriteChecks.CAS_FAILED));
     }
 
     void remove(HttpCall call) {

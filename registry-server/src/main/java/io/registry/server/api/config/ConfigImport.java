@@ -11,6 +11,7 @@ import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.config.ChangeSet;
 import io.registry.server.core.config.ConfigNames;
 import io.registry.server.core.config.ConfigOperator;
+import io.registry.server.core.config.Draft;
 import io.registry.server.core.event.Failures;
 import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.config.ConfigKey;
@@ -150,11 +151,12 @@ final class ConfigImport {
 
     private ConfigArchive read(boolean lenient) {
         Upload upload = new Upload(call);
-        return ConfigArchive.read(upload.file(), namespace(call), calls.configuration()::check, lenient);
+        return ConfigArchive.read(
+                upload.file(), namespace(call), calls.configuration().checks()::check, lenient);
     }
 
     /** Stores copies of entries as if they came from an archive. They must have been checked. */
-    Report copy(Map<ConfigKey, ConfigOperator.Draft> entries) {
+    Report copy(Map<ConfigKey, Draft> entries) {
         return store(policy(new Upload(call).text(POLICY, Policy.ABORT.name())), ConfigArchive.of(entries));
     }
 
@@ -228,12 +230,12 @@ final class ConfigImport {
 
     private Report apply(Policy policy, ConfigArchive archive) {
         ConfigOperator configuration = calls.configuration();
-        Map<ConfigKey, ConfigOperator.Draft> wanted = new LinkedHashMap<>(archive.entries());
+        Map<ConfigKey, Draft> wanted = new LinkedHashMap<>(archive.entries());
         call.await(configuration.catchUp());
         List<ConfigKey> present = wanted.keySet().stream()
                 .filter(key -> configuration.get(key) != null)
                 .toList();
-        configuration.admit(wanted.size() - present.size());
+        configuration.checks().admit(wanted.size() - present.size());
         if (policy != Policy.OVERWRITE) {
             existing.addAll(present);
             present.forEach(wanted::remove);
@@ -249,10 +251,10 @@ final class ConfigImport {
         return policy == Policy.ABORT ? report(archive, existing, List.of()) : report(archive, List.of(), existing);
     }
 
-    private void write(Map<ConfigKey, ConfigOperator.Draft> entries, Precondition.Cas condition) {
+    private void write(Map<ConfigKey, Draft> entries, Precondition.Cas condition) {
         List<CompletionStage<Boolean>> pending = new ArrayList<>();
         int chars = 0;
-        for (Map.Entry<ConfigKey, ConfigOperator.Draft> each : entries.entrySet()) {
+        for (Map.Entry<ConfigKey, Draft> each : entries.entrySet()) {
             ConfigKey key = each.getKey();
             pending.add(calls.audited(
                             call, key, calls.configuration().publish(call.origin(), key, each.getValue(), condition))

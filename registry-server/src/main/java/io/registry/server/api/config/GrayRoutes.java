@@ -4,6 +4,7 @@ import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.auth.AccessPolicy;
 import io.registry.server.core.config.ConfigOperator;
+import io.registry.server.core.config.Draft;
 import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigTexts;
@@ -175,7 +176,7 @@ final class GrayRoutes {
             throw new RegistryException(
                     ErrorCode.MISSING_PARAMETER, "addresses, labels or percent: missing (expected: one of them)");
         }
-        var draft = new ConfigOperator.Draft(
+        var draft = new Draft(
                 text,
                 params.get(ConfigCalls.TYPE),
                 params.get(ConfigCalls.DATA_KEY),

@@ -2,6 +2,7 @@ package io.registry.server.api.config;
 
 import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.config.ConfigOperator;
+import io.registry.server.core.config.Draft;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigVersion;
 import io.registry.server.http.Access;
@@ -29,8 +30,8 @@ final class HistoryImportRoutes {
             @Nullable String desc,
             @Nullable String configTags) {
 
-        ConfigOperator.Draft draft() {
-            return new ConfigOperator.Draft(
+        Draft draft() {
+            return new Draft(
                     content,
                     type,
                     encryptedDataKey == null ? "" : encryptedDataKey,

@@ -5,6 +5,7 @@ import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import io.registry.server.core.config.ChangeSet;
 import io.registry.server.core.config.ConfigOperator;
+import io.registry.server.core.config.Draft;
 import io.registry.server.core.event.Origin;
 import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
@@ -25,11 +26,7 @@ record ImportPlan(List<Step> steps, String token) {
     /** What encryption adds to a text, apart from doubling it. */
     private static final int PADDING_MAX = 64;
 
-    record Step(
-            ConfigKey key,
-            ConfigOperator.Draft draft,
-            @Nullable ConfigEntry before,
-            List<String> differences) {
+    record Step(ConfigKey key, Draft draft, @Nullable ConfigEntry before, List<String> differences) {
 
         private long bytes() {
             long plain = Utf8.encodedLength(Objects.requireNonNull(draft.text()));
@@ -56,8 +53,8 @@ record ImportPlan(List<Step> steps, String token) {
                     .putBytes(RecordJson.bytes(draft))
                     .putLong(before == null ? 0 : before.writeId());
         });
-        configuration.checkRoom(
-                (int) steps.stream().filter(step -> step.before() == null).count());
+        configuration.checks().checkRoom((int)
+                steps.stream().filter(step -> step.before() == null).count());
         return new ImportPlan(steps, token.hash().toString());
     }
 

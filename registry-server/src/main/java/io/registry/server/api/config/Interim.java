@@ -2,7 +2,7 @@ package io.registry.server.api.config;
 
 import io.registry.api.text.SavedText;
 import io.registry.server.core.config.ConfigOperator;
-import io.registry.server.core.config.ConfigOperator.Draft;
+import io.registry.server.core.config.Draft;
 import io.registry.server.core.config.Encryption;
 import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.config.ConfigEdit;

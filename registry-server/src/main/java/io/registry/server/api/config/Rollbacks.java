@@ -5,9 +5,10 @@ import io.registry.server.api.config.Healing.Step;
 import io.registry.server.api.config.Healing.Writes;
 import io.registry.server.audit.WriteOutcomes;
 import io.registry.server.core.config.ConfigOperator;
-import io.registry.server.core.config.ConfigOperator.Draft;
+import io.registry.server.core.config.Draft;
 import io.registry.server.core.config.Encryption;
 import io.registry.server.core.config.Heal;
+import io.registry.server.core.config.WriteChecks;
 import io.registry.server.core.event.Origin;
 import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.config.ConfigEntry;
@@ -116,7 +117,7 @@ final class Rollbacks {
         ConfigCalls.refuseVariants(call, "none of them beside heal");
         ConfigKey key = caughtUp(call);
         Draft draft = ConfigCalls.draft(call);
-        configuration.check(draft);
+        configuration.checks().check(draft);
         Origin origin = call.origin();
         Precondition.Cas expected = ConfigCalls.casMd5(call);
         Write write = (md5, message) -> configuration.publish(
@@ -257,7 +258,7 @@ final class Rollbacks {
         public CompletionStage<@Nullable Void> second(Map<ConfigKey, String> md5s) {
             // A publication would pass its condition, and undo a deletion.
             if (stored() == null) {
-                throw Fault.CONFLICT.error(ErrorCode.ILLEGAL_STATE, ConfigOperator.CAS_FAILED);
+                throw Fault.CONFLICT.error(ErrorCode.ILLEGAL_STATE, WriteChecks.CAS_FAILED);
             }
             return WriteOutcomes.audited(
                     write.start(Objects.requireNonNull(md5s.get(key)), Heal.message(2, message)),

@@ -7,6 +7,7 @@ import io.registry.server.core.config.ChangeSet;
 import io.registry.server.core.config.ChangeSet.Item;
 import io.registry.server.core.config.ChangeSets;
 import io.registry.server.core.config.ConfigOperator;
+import io.registry.server.core.config.Draft;
 import io.registry.server.core.config.Encryption;
 import io.registry.server.core.config.Heal;
 import io.registry.server.core.model.Fault;
@@ -140,7 +141,7 @@ final class UndoRoutes {
             return true;
         }
         Encryption encryption = configuration.encryption();
-        ConfigOperator.Draft interim =
+        Draft interim =
                 Interim.of(encryption, change.key(), null, change.entry()).draft();
         return present.hasContentOf(change.entry())
                 || interim != null && encryption.text(change.key(), present).equals(interim.text());

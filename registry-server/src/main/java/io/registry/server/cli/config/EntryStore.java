@@ -6,8 +6,8 @@ import io.registry.server.cli.shell.CommandFailure;
 import io.registry.server.cli.shell.Progress;
 import io.registry.server.cli.shell.Terminal;
 import io.registry.server.cli.shell.Workers;
-import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.core.config.Heal;
+import io.registry.server.core.config.WriteChecks;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.GrayRule;
 import io.registry.server.core.model.config.TwoWrites;
@@ -236,7 +236,7 @@ record EntryStore(ConfigClient client, Terminal terminal, String message) {
             } catch (RemoteException e) {
                 failure = e;
             }
-            boolean conflict = failure.reason().equals(ConfigOperator.CAS_FAILED);
+            boolean conflict = failure.reason().equals(WriteChecks.CAS_FAILED);
             inDoubt |= failure.isInDoubt() && !conflict;
             if (!conflict && !mayPass(failure)) {
                 throw stopped(failure, inDoubt, heal);

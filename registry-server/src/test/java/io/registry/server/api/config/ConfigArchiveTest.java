@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.archive.ArchiveMetadata;
-import io.registry.server.core.config.ConfigOperator;
+import io.registry.server.core.config.Draft;
 import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.testkit.Http.Response;
@@ -150,7 +150,7 @@ class ConfigArchiveTest {
 
         String description = path.contains("export=true") ? null : "";
         assertThat(read(get(path)).entries())
-                .isEqualTo(Map.of(KEY, new ConfigOperator.Draft("a: 1\r\n", "yaml", "", "shop", description, null)));
+                .isEqualTo(Map.of(KEY, new Draft("a: 1\r\n", "yaml", "", "shop", description, null)));
     }
 
     @Test
@@ -294,9 +294,7 @@ class ConfigArchiveTest {
 
         assertThat(read(zip))
                 .isEqualTo(new ConfigArchive(
-                        Map.of(KEY, new ConfigOperator.Draft("a", "json", "", "shop", "", null)),
-                        List.of("G/a.yml.bak"),
-                        Map.of()));
+                        Map.of(KEY, new Draft("a", "json", "", "shop", "", null)), List.of("G/a.yml.bak"), Map.of()));
     }
 
     @Test
@@ -344,8 +342,7 @@ class ConfigArchiveTest {
         upload("OVERWRITE", zip("G/a.yml", "b"));
 
         assertThat(read(get("/v1/cs/configs?exportV2=true")).entries())
-                .isEqualTo(
-                        Map.of(KEY, new ConfigOperator.Draft("b", "yaml", "", "shop", "one\ntwo", List.of("a", "b"))));
+                .isEqualTo(Map.of(KEY, new Draft("b", "yaml", "", "shop", "one\ntwo", List.of("a", "b"))));
     }
 
     @Test
@@ -368,16 +365,14 @@ class ConfigArchiveTest {
     @ValueSource(strings = {"streamed.zip", "zip64.zip"})
     void sizesComeFromTheCentralDirectoryAndDamageIsNoticed(String file) throws IOException {
         byte[] zip = Files.readAllBytes(Path.of("src/test/resources/config", file));
-        assertThat(read(zip).entries().values())
-                .extracting(ConfigOperator.Draft::text)
-                .containsExactly("a: 1\n");
+        assertThat(read(zip).entries().values()).extracting(Draft::text).containsExactly("a: 1\n");
 
         for (int at = 0; at < zip.length; at++) {
             byte[] damaged = zip.clone();
             damaged[at] ^= (byte) 0xff;
             try {
                 assertThat(read(damaged).entries().values())
-                        .extracting(ConfigOperator.Draft::text)
+                        .extracting(Draft::text)
                         .containsExactly("a: 1\n");
             } catch (RegistryException e) {
                 assertThat(e.code()).isEqualTo(ErrorCode.INVALID_PARAMETER);
@@ -405,7 +400,7 @@ class ConfigArchiveTest {
                         .entries())
                 .isEqualTo(Map.of(
                         key,
-                        new ConfigOperator.Draft(
+                        new Draft(
                                 entry.text(),
                                 "toml",
                                 entry.encryptedDataKey(),
@@ -426,7 +421,7 @@ class ConfigArchiveTest {
         assertThat(read(zip("G/a.yml", "a", ".metadata.yml", METADATA.replace("json", declared)))
                         .entries()
                         .values())
-                .extracting(ConfigOperator.Draft::type)
+                .extracting(Draft::type)
                 .containsExactly(type);
     }
 

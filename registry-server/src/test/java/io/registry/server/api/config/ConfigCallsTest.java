@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
-import io.registry.server.core.config.ConfigOperator;
+import io.registry.server.core.config.Draft;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
@@ -88,10 +88,14 @@ class ConfigCallsTest {
         assertThat(call("GET", V1, ENTRY).headers()).containsKey("Content-MD5").doesNotContainKey("Encrypted-Data-Key");
         // The console sends the key back with every edit, and an import brings it back from an export.
         call("POST", V1, ENTRY + "&content=y&encryptedDataKey=" + URLEncoder.encode(key, StandardCharsets.UTF_8));
-        assertThat(ConfigArchive.read(call("GET", V1, "exportV2=true").head(), "", member.configuration::check, false)
+        assertThat(ConfigArchive.read(
+                                call("GET", V1, "exportV2=true").head(),
+                                "",
+                                member.configuration.checks()::check,
+                                false)
                         .entries()
                         .values())
-                .extracting(ConfigOperator.Draft::text, ConfigOperator.Draft::encryptedDataKey)
+                .extracting(Draft::text, Draft::encryptedDataKey)
                 .containsExactly(tuple("y", key));
     }
 

@@ -7,13 +7,16 @@ import io.registry.server.auth.DenialReport;
 import io.registry.server.core.ManualTime;
 import io.registry.server.core.UnkeptLog;
 import io.registry.server.core.config.ConfigEvents;
+import io.registry.server.core.config.ConfigLimits;
 import io.registry.server.core.config.ConfigOperator;
-import io.registry.server.core.config.HistoryOperator;
+import io.registry.server.core.config.Draft;
+import io.registry.server.core.config.TextCheck;
 import io.registry.server.core.event.EventBus;
 import io.registry.server.core.event.Origin;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.model.config.ConfigKey;
+import io.registry.server.core.model.config.Precondition;
 import io.registry.server.core.persistent.PersistentStore;
 import java.time.Duration;
 import java.util.List;
@@ -39,8 +42,8 @@ final class ConfigFixture {
             time::wallMillis,
             () -> ++lastId,
             () -> complete.getAsBoolean(),
-            new ConfigOperator.Limits(1_000, 3, new HistoryOperator.Limits(30, Duration.ofDays(30), 1 << 20)),
-            ConfigOperator.TextCheck.NONE,
+            new ConfigLimits(1_000, 3, new ConfigLimits.History(30, Duration.ofDays(30), 1 << 20)),
+            TextCheck.NONE,
             null);
     final ConfigPolls polls = pollsWithRoom(ROOM);
 
@@ -69,8 +72,8 @@ final class ConfigFixture {
                 .publish(
                         Origin.of(Origin.Protocol.HTTP, ""),
                         new ConfigKey("", "G", dataId),
-                        new ConfigOperator.Draft("text", "", "", "", null, null),
-                        "")
+                        new Draft("text", "", "", "", null, null),
+                        Precondition.ANY)
                 .toCompletableFuture()
                 .join();
         time.advance(Duration.ZERO);
