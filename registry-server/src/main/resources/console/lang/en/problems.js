@@ -312,9 +312,13 @@ export default {
   'text.status-set': 'An operator has set the status of a member to {status}, so it rejects clients.',
   'advice.status-set': 'Undo it with PUT /nacos/v1/ns/operator/switches?{subject}.',
   'text.config-lost':
-    'The entry {dataId} in {groupName} of the namespace {namespaceId} is missing, and nobody has deleted it here. Running applications keep their text, which may be the last copy. Such listeners that one member knows: {listeners}.',
+    'The entry {dataId} in {groupName} of the namespace {namespaceId} is missing, and nobody has deleted it here. Applications keep their content, which may be the last copy.',
   'advice.config-lost':
-    'Restore a backup, finish the import, or publish the entry again, before you restart those applications. If it is meant to be gone, run config delete.',
+    'Restore a backup, finish the import, or publish the entry again. If it is meant to be gone, run config delete. If you have wiped the server on purpose, run config lost --accept.',
+  'text.config-edit-lost':
+    'Applications have another content of {dataId} in {groupName} of the namespace {namespaceId} than the restored backup, probably from a later edit. They keep it until they read the entry again.',
+  'advice.config-edit-lost':
+    'Publish the right content, before you restart those applications. To give them all what the backup has, run config lost --accept.',
   'text.config-rejected':
     'Applications reject the text of {dataId} in {groupName}. Listeners on one member that have rejected it: {rejected}; whose refresh probably fails: {retrying}.',
   'advice.config-rejected':

@@ -71,9 +71,13 @@ export default {
   'text.status-set': '运维人员已将节点状态设为 {status}，该节点拒绝客户端请求。',
   'advice.status-set': '可通过 PUT /nacos/v1/ns/operator/switches?{subject} 恢复。',
   'text.config-lost':
-    '命名空间 {namespaceId} 的分组 {groupName} 中的配置 {dataId} 不存在，但并未在本集群中被删除。运行中的应用保留着各自的内容，这可能是最后的副本。单个节点已知的此类监听者：{listeners} 个。',
+    '命名空间 {namespaceId} 的分组 {groupName} 中的配置 {dataId} 不存在，但并未在本集群中被删除。应用保留着各自的内容，这可能是最后的副本。',
   'advice.config-lost':
-    '重启这些应用之前，请先恢复备份、完成导入或重新发布该配置。如果确实不再需要它，请运行 config delete。',
+    '请恢复备份、完成导入或重新发布该配置。如果确实不再需要它，请运行 config delete。如果是有意清空了服务器，请运行 config lost --accept。',
+  'text.config-edit-lost':
+    '应用持有的命名空间 {namespaceId} 的分组 {groupName} 中的配置 {dataId} 与恢复的备份内容不同，可能来自备份之后的修改。在再次读取该配置之前，应用会保留自己的内容。',
+  'advice.config-edit-lost':
+    '重启这些应用之前，请先发布正确的内容。如果要让它们全部使用备份中的内容，请运行 config lost --accept。',
   'text.config-rejected':
     '应用拒绝了 {groupName} 中 {dataId} 的内容。在其中一个节点上，{rejected} 个监听者已拒绝，{retrying} 个可能刷新失败。',
   'advice.config-rejected': '请打开该配置查看原因，修正内容或在该页面回退。若用其他方式回退，请同时修改一处注释。',

@@ -111,6 +111,7 @@ public final class Commands {
                                 row("put", "config.EntryCommand$Put"),
                                 row("edit", "config.EditCommand"),
                                 row("delete", "config.EntryCommand$Delete"),
+                                row("lost", "config.LostCommand"),
                                 row("listeners", "config.GrayCommand$ListListeners"),
                                 row("history", "config.HistoryCommand"),
                                 row("rollback", "config.RollbackCommand"),

@@ -41,11 +41,11 @@ final class ForceNewClusterCommand implements Subcommand {
 
     @Override
     public int run(Terminal terminal) throws IOException {
-        recover(terminal.out());
+        recover(terminal.out(), terminal.wallMillis());
         return 0;
     }
 
-    private void recover(PrintStream out) throws IOException {
+    private void recover(PrintStream out, long wallMillis) throws IOException {
         Path log = directory.resolve("raft");
         if (!Files.isDirectory(log)) {
             throw new IOException(directory + ": has no Raft log (expected: the data directory of a surviving member)");
@@ -60,7 +60,7 @@ final class ForceNewClusterCommand implements Subcommand {
                 return;
             }
             NodeId id = NodeIdentity.newId();
-            survivor.force(id);
+            survivor.force(id, wallMillis);
             identity.replaceId(id);
             out.println(survivor.address() + " is now the only member, with the id " + id
                     + ". Start it; then start the others with new data directories, and add each.");

@@ -1,38 +1,37 @@
 package io.registry.server.diagnostics;
 
-import io.registry.server.core.config.ConfigOperator;
+import io.registry.server.core.config.LostEntries;
 import io.registry.server.core.member.Problem;
 import io.registry.server.core.member.Reason;
-import io.registry.server.core.model.config.ConfigKey;
-import io.registry.server.core.push.ConfigListeners;
-import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
-/**
- * Reports the lost entries whose texts listeners still have. On the loop.
- *
- * @param polled counts the clients that have lately polled with such a text, by entry
- */
-public record LostEntryProblems(
-        ConfigOperator configuration, ConfigListeners listeners, Supplier<Map<ConfigKey, Integer>> polled)
-        implements ProblemSource {
+/** Reports the first lost entries, and counts the others. On the loop. */
+public record LostEntryProblems(LostEntries entries) implements ProblemSource {
 
     @Override
     public void collect(Consumer<Problem> found) {
-        if (!configuration.isComplete()) {
-            return;
+        List<Problem> first = entries.list()
+                .limit(ProblemWatch.OF_A_KIND_MAX)
+                .map(LostEntryProblems::problem)
+                .sorted(ProblemWatch.WORST_FIRST)
+                .toList();
+        int more = entries.count() - first.size();
+        for (int i = 0; i < first.size(); i++) {
+            boolean isLastPlace = i == ProblemWatch.OF_A_KIND_MAX - 1;
+            found.accept(isLastPlace && more > 0 ? first.get(i).omitting(more) : first.get(i));
         }
-        Map<ConfigKey, Integer> counts = new HashMap<>(polled.get());
-        counts.keySet().removeIf(key -> !configuration.isLost(key));
-        listeners.lostEntries().forEach((key, count) -> counts.merge(key, count, Integer::sum));
-        counts.forEach((key, count) -> found.accept(Reason.CONFIG_LOST.warning(
-                key.toString(),
-                Map.of(
-                        "namespaceId", key.namespace(),
-                        "groupName", key.group(),
-                        "dataId", key.dataId(),
-                        "listeners", count))));
+    }
+
+    private static Problem problem(LostEntries.Lost lost) {
+        return (lost.absent() ? Reason.CONFIG_LOST : Reason.CONFIG_EDIT_LOST)
+                .warning(
+                        lost.key().toString(),
+                        Map.of(
+                                "namespaceId", lost.key().namespace(),
+                                "groupName", lost.key().group(),
+                                "dataId", lost.key().dataId()))
+                .since(lost.sinceMillis());
     }
 }

@@ -32,7 +32,7 @@ public final class ProblemWatch {
     private static final Duration HANGS_AFTER = Duration.ofSeconds(20);
 
     /** Limits the problems listed per kind, which keeps the list readable and replies small. */
-    private static final int OF_A_KIND_MAX = 20;
+    static final int OF_A_KIND_MAX = 20;
 
     static final Comparator<Problem> WORST_FIRST = Comparator.comparing(Problem::severity)
             .thenComparing(Problem::kind)

@@ -67,11 +67,12 @@ public final class ConfigRequests {
     CompletionStage<OutboundEnvelope> query(Caller caller, ConfigRequest.Query query) {
         ConfigKey key = key(query.entry());
         ConfigTexts.Served served = configuration.serve(key, caller.claims(query.tag()));
+        String lost = served == null ? configuration.lost().refusal(key) : null;
+        if (lost != null) {
+            throw new RegistryException(ErrorCode.NOT_READY, lost);
+        }
         // A listener has no tag, so a read with one may get another text.
         if (query.tag().isBlank()) {
-            if (served == null && listeners.holdsLostText(caller.client(), key)) {
-                throw new RegistryException(ErrorCode.NOT_READY, ConfigOperator.whyLost(key));
-            }
             listeners.read(
                     caller.client(), key, served == null ? "" : served.entry().md5());
         }
@@ -247,7 +248,11 @@ public final class ConfigRequests {
             }
         }
         if (!undecided.isEmpty()) {
-            listeners.notifyWhen(configuration::isComplete, caller.client(), undecided);
+            listeners.notifyWhen(
+                    configuration::isComplete,
+                    (key, view) -> configuration.compare(key, view.claims(), view.md5()) == ConfigOperator.Copy.LOST,
+                    caller.client(),
+                    undecided);
         }
         return ConfigAnswers.changed(stale, denied, all && !undecided.isEmpty());
     }

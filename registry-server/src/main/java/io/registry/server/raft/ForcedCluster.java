@@ -4,6 +4,8 @@ import io.registry.distro.model.NodeId;
 import io.registry.server.codec.DecodeException;
 import io.registry.server.core.member.ClusterMember;
 import io.registry.server.core.persistent.CommandCodec;
+import io.registry.server.core.persistent.FeatureLevel;
+import io.registry.server.core.persistent.LossCommand;
 import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.core.persistent.PersistentStore;
 import io.registry.server.raft.disk.LogSizes;
@@ -166,11 +168,15 @@ public final class ForcedCluster {
     }
 
     /** Rewrites the log and the member list; the caller then stores the id. If interrupted, it must be repeated. */
-    public void force(NodeId newId) throws IOException {
+    public void force(NodeId newId, long wallMillis) throws IOException {
         ClusterMember only = new ClusterMember(newId, self.http(), self.cluster(), self.raft());
         TermIndex at = TermIndex.valueOf(last.getTerm(), last.getIndex() + INDEX_GAP);
         String clusterId = ClusterIdentity.newId();
         store.apply(ClusterIdentity.commit(clusterId));
+        if (FeatureLevel.of(store.state()) >= FeatureLevel.VERSION_2_1) {
+            // Applications may have contents that the survivor had not received.
+            store.apply(new LossCommand.BeginRecovery(wallMillis));
+        }
         snapshots.write(store.state(), at);
         for (Path segment : segments) {
             Files.delete(segment);

@@ -8,6 +8,7 @@ import io.registry.server.core.persistent.AccountCommand;
 import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.ConfigCommand;
 import io.registry.server.core.persistent.FeatureLevel;
+import io.registry.server.core.persistent.LossCommand;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentState;
@@ -128,8 +129,14 @@ public final class Restore {
             throw unconfirmed("The cluster is in use", comparison.effects());
         }
         // A cluster in use has its own logins, and may have ended those of the backup because their key had leaked.
-        if (!RestoreComparison.hasData(state) && !isOwn(file, comparison)) {
+        boolean foreign = !isOwn(file, comparison);
+        if (!RestoreComparison.hasData(state) && foreign) {
             acceptLogins(file, steps);
+        }
+        // Applications may have edits that the backup lacks. A cluster's own backup is meant to reach them.
+        boolean recovers = foreign && log.featureLevel() >= FeatureLevel.VERSION_2_1;
+        if (recovers) {
+            steps.commit(new LossCommand.BeginRecovery(wallMillis.getAsLong()));
         }
         steps.commit(new RestoreMark(file.checksum(), awaited, false, wallMillis.getAsLong()).commit());
         progress = new Progress(0, steps.total);
@@ -165,6 +172,9 @@ public final class Restore {
         file.read(missing);
         if (!missing.isEmpty()) {
             throw steps.unfinished(ErrorCode.ILLEGAL_STATE, missing.describe() + "; something else writes here");
+        }
+        if (recovers) {
+            steps.commit(new LossCommand.BeginRecovery(wallMillis.getAsLong()));
         }
         PersistentCommand retirement = comparison.retirement();
         if (retirement != null) {

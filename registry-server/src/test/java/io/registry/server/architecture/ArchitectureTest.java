@@ -105,6 +105,7 @@ class ArchitectureTest {
             SERVER + "core.persistent.AccountStorage",
             SERVER + "core.persistent.AdminStorage",
             SERVER + "core.persistent.CheckStorage",
+            SERVER + "core.persistent.LossStorage",
             SERVER + "core.persistent.ConfigStorage",
             SERVER + "core.persistent.NamingStorage",
             SERVER + "core.persistent.TrafficStorage",

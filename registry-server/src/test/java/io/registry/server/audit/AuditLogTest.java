@@ -85,7 +85,8 @@ class AuditLogTest {
 
         ConfigKey key = new ConfigKey("", "g", "d");
         log.accept(new RegistryEvent.ConfigChanged(new ConfigChange(
-                new ConfigTexts(key, null, GrayReleases.NONE), new ConfigTexts(key, entry, GrayReleases.NONE))));
+                new ConfigTexts(key, null, GrayReleases.NONE, null),
+                new ConfigTexts(key, entry, GrayReleases.NONE, null))));
         int queued = log.queued();
         disk.complete(true);
         log.close();

@@ -138,7 +138,8 @@ class LostMajorityTest {
 
     private static void force(Node survivor, String id) throws IOException {
         ClusterMember before = survivor.member;
-        ForcedCluster.read(survivor.data.resolve("raft"), before.id()).force(new NodeId(id));
+        ForcedCluster.read(survivor.data.resolve("raft"), before.id())
+                .force(new NodeId(id), System.currentTimeMillis());
         survivor.member = new ClusterMember(new NodeId(id), before.http(), before.cluster(), before.raft());
     }
 
@@ -151,7 +152,7 @@ class LostMajorityTest {
             nodes.forEach(Node::stop);
             // The second run stands for one that repeats an interrupted first.
             ForcedCluster.read(survivor.data.resolve("raft"), survivor.member.id())
-                    .force(new NodeId("interrupted"));
+                    .force(new NodeId("interrupted"), System.currentTimeMillis());
             force(survivor, "forced");
             for (Node lost : nodes.subList(0, 2)) {
                 lost.launch();

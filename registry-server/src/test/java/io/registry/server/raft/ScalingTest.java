@@ -187,7 +187,7 @@ class ScalingTest {
         Path aside = Files.move(volumes.resolve("3/removed"), volumes.resolve("aside"));
         try (NodeIdentity identity = NodeIdentity.inspect(aside)) {
             var id = NodeIdentity.newId();
-            ForcedCluster.read(aside.resolve("raft"), identity.id()).force(id);
+            ForcedCluster.read(aside.resolve("raft"), identity.id()).force(id, System.currentTimeMillis());
             identity.replaceId(id);
         }
         FileUtils.deleteFully(volumes.resolve("3"));

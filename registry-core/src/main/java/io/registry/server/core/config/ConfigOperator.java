@@ -49,6 +49,7 @@ public final class ConfigOperator {
     private final ImportedHistory imported;
     private final GrayOperator gray;
     private final ChangeSets changeSets;
+    private final LostEntries lost;
 
     /** A change that another registry has recorded; see {@link ConfigVersion}. */
     public record PastVersion(ConfigVersion.Change change, Draft content, String user, String address, long atMillis) {}
@@ -59,7 +60,7 @@ public final class ConfigOperator {
         STALE,
         /** They differ, but this member may be the one that lags. */
         UNDECIDED,
-        /** The client has the text of a {@linkplain #isLost lost} entry, and must keep it. */
+        /** The client has the content of a {@linkplain LostEntries lost} entry, and must keep it. */
         LOST
     }
 
@@ -90,6 +91,7 @@ public final class ConfigOperator {
         this.imported = new ImportedHistory(store, log);
         this.gray = new GrayOperator(store, log, complete, checks, history);
         this.changeSets = new ChangeSets(store, log, ids, checks, history);
+        this.lost = new LostEntries(store, log, wallMillis);
     }
 
     public int textBytesMax() {
@@ -202,15 +204,8 @@ public final class ConfigOperator {
         return entry != null && encryption.md5(key, entry).equals(md5) ? entry.md5() : md5;
     }
 
-    /** Returns whether an entry is absent without having been deleted here. That may be so for any name. */
-    public boolean isLost(ConfigKey key) {
-        return store.state().isLost(key);
-    }
-
-    /** Explains the refusal of a read by a client that has the text of a lost entry. "Not found" would make it delete that. */
-    public static String whyLost(ConfigKey key) {
-        return key + ": this client has a text, but the server neither has the entry nor has deleted it"
-                + " (expected: a restore, an import, or its publication or deletion)";
+    public LostEntries lost() {
+        return lost;
     }
 
     public Copy compare(ConfigKey key, GrayClient client, @Nullable String md5) {
@@ -231,7 +226,7 @@ public final class ConfigOperator {
             return Copy.CURRENT;
         }
         boolean hasNone = md5 == null || md5.isEmpty();
-        if (entry == null && md5 != null && isComplete() && state.isLost(key, md5)) {
+        if (md5 != null && isComplete() && lost.keeps(state, key, client, md5)) {
             return Copy.LOST;
         }
         // A member that has not caught up may have stale text, which only helps a client that has none.
@@ -327,7 +322,7 @@ public final class ConfigOperator {
         return Drafts.splitTags(list);
     }
 
-    /** Removes an entry. If it is {@linkplain #isLost lost}, its listeners learn that it is deleted. */
+    /** Removes an entry. If it is {@linkplain LostEntries lost}, its listeners learn that it is deleted. */
     public CompletionStage<@Nullable Void> remove(Origin origin, ConfigKey key) {
         return remove(origin, key, Precondition.ANY, "");
     }

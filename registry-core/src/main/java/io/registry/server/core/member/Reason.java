@@ -446,10 +446,15 @@ public enum Reason {
     CONFIG_LOST(
             Kind.CONFIG_LOST,
             "The entry {dataId} in {groupName} of the namespace {namespaceId} is missing, and nobody has deleted it here."
-                    + " Running applications keep their text, which may be the last copy."
-                    + " Such listeners that one member knows: {listeners}.",
-            "Restore a backup, finish the import, or publish the entry again, before you restart those applications."
-                    + " If it is meant to be gone, run config delete."),
+                    + " Applications keep their content, which may be the last copy.",
+            "Restore a backup, finish the import, or publish the entry again. If it is meant to be gone, run config delete."
+                    + " If you have wiped the server on purpose, run config lost --accept."),
+    CONFIG_EDIT_LOST(
+            Kind.CONFIG_LOST,
+            "Applications have another content of {dataId} in {groupName} of the namespace {namespaceId} than the restored"
+                    + " backup, probably from a later edit. They keep it until they read the entry again.",
+            "Publish the right content, before you restart those applications. To give them all what the backup has, run"
+                    + " config lost --accept."),
     CONFIG_REJECTED(
             Kind.CONFIG_REJECTED,
             "Applications reject the text of {dataId} in {groupName}. Listeners on one member that have rejected it: {rejected};"

@@ -32,6 +32,7 @@ public final class CommandCodec {
                 AdminStorage.COMMANDS,
                 CheckStorage.COMMANDS,
                 ConfigStorage.COMMANDS,
+                LossStorage.COMMANDS,
                 NamingStorage.COMMANDS,
                 TrafficStorage.COMMANDS)) {
             for (CommandKind kind : subject) {

@@ -98,7 +98,7 @@ public sealed interface ConfigCommand extends PersistentCommand {
         }
     }
 
-    /** Removes a configuration entry and its gray releases, and records their versions. An absent one gets a tombstone. */
+    /** Removes a configuration entry and its gray releases, and records their versions. That also repairs a lost one. */
     record DeleteConfig(ConfigKey key, Precondition.Cas condition, WriteContext context) implements OfEntry {
         public DeleteConfig(ConfigKey key, WriteContext context) {
             this(key, Precondition.ANY, context);

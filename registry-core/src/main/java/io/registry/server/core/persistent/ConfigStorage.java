@@ -351,7 +351,7 @@ public final class ConfigStorage {
         return !stored ? Precondition.ANY : md5.isEmpty() ? Precondition.ABSENT : new Precondition.Md5OrAbsent(md5);
     }
 
-    private static PersistentProto.ConfigKey toMessage(ConfigKey key) {
+    static PersistentProto.ConfigKey toMessage(ConfigKey key) {
         return PersistentProto.ConfigKey.newBuilder()
                 .setNamespace(key.namespace())
                 .setGroup(key.group())
@@ -359,7 +359,7 @@ public final class ConfigStorage {
                 .build();
     }
 
-    private static ConfigKey fromMessage(PersistentProto.ConfigKey key) {
+    static ConfigKey fromMessage(PersistentProto.ConfigKey key) {
         return new ConfigKey(key.getNamespace(), key.getGroup(), key.getDataId());
     }
 

@@ -9,7 +9,7 @@ package io.registry.server.core.persistent;
  * Members halt at an unknown command, so a new one overrides {@link #featureLevel} with a level that no release has.
  */
 public sealed interface PersistentCommand
-        permits AccountCommand, AdminCommand, CheckCommand, ConfigCommand, NamingCommand, TrafficCommand {
+        permits AccountCommand, AdminCommand, CheckCommand, ConfigCommand, LossCommand, NamingCommand, TrafficCommand {
 
     /** Edits the state and returns the change for listeners. Has no other effect, because dry runs also call it. */
     PersistentChange applyTo(StateEditor editor);

@@ -10,6 +10,7 @@ import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigTexts;
 import io.registry.server.core.model.config.Deletions;
 import io.registry.server.core.model.config.GrayIndex;
+import io.registry.server.core.model.config.Losses;
 import io.registry.server.core.model.naming.CheckRules;
 import io.registry.server.core.model.naming.ClusterConfig;
 import io.registry.server.core.model.naming.Drain;
@@ -46,7 +47,8 @@ public record PersistentState(
         GrayIndex gray,
         Traffic traffic,
         Deletions deletions,
-        CheckRules checks) {
+        CheckRules checks,
+        Losses losses) {
 
     public static final PersistentState EMPTY = new PersistentState(
             TreePMap.empty(),
@@ -60,7 +62,8 @@ public record PersistentState(
             GrayIndex.EMPTY,
             Traffic.NONE,
             Deletions.NONE,
-            CheckRules.NONE);
+            CheckRules.NONE,
+            Losses.INITIAL);
 
     /**
      * The persistent state of one service.
@@ -144,6 +147,7 @@ public record PersistentState(
         Traffic traffic;
         Deletions deletions;
         CheckRules checks;
+        Losses losses;
 
         Builder(PersistentState state) {
             services = state.services;
@@ -158,6 +162,7 @@ public record PersistentState(
             traffic = state.traffic;
             deletions = state.deletions;
             checks = state.checks;
+            losses = state.losses;
         }
 
         PersistentState build() {
@@ -173,7 +178,8 @@ public record PersistentState(
                     gray,
                     traffic,
                     deletions,
-                    checks);
+                    checks,
+                    losses);
         }
     }
 
@@ -200,7 +206,9 @@ public record PersistentState(
                 AccountStorage.REVOKED_JWTS,
                 AccountStorage.VERIFYING_KEYS,
                 ConfigStorage.TOMBSTONES,
-                CheckStorage.RULES);
+                CheckStorage.RULES,
+                LossStorage.RECOVERY,
+                LossStorage.MARKS);
     }
 
     /** Returns all records, in the order of a snapshot. */
@@ -226,8 +234,8 @@ public record PersistentState(
     }
 
     /**
-     * Returns what a backup holds: all but the signing keys, the {@link ClusterSwitches}, the marks of the history and the
-     * tombstones, which belong to one cluster.
+     * Returns what a backup holds: all but the signing keys, the {@link ClusterSwitches}, the marks of the history, the
+     * tombstones and the losses, which belong to one cluster.
      */
     public PersistentState portable() {
         return with(copy -> {
@@ -236,6 +244,7 @@ public record PersistentState(
             copy.history = history.portable();
             copy.gray = gray.portable();
             copy.deletions = Deletions.NONE;
+            copy.losses = Losses.INITIAL;
         });
     }
 
@@ -253,22 +262,32 @@ public record PersistentState(
     }
 
     public ConfigTexts texts(ConfigKey key) {
-        return new ConfigTexts(key, configuration.get(key), gray.of(key));
+        return new ConfigTexts(
+                key, configuration.get(key), gray.of(key), losses.marks().get(key));
     }
 
     /**
-     * Returns whether an entry has no base text although nobody has deleted it here. A client that has a text of it got
-     * that from data which this cluster lacks, and may hold the last copy. A new cluster has yet to store its level.
+     * Returns whether the cluster {@linkplain Losses recovers}, and cannot explain why a listener has another content than it
+     * would get. An absent entry is explained by its history, or by a gray release. An existing one is explained unless it has
+     * come from a backup: its history cannot tell an outdated listener from one that got a rollback after that backup.
      */
-    public boolean isLost(ConfigKey key) {
-        return !configuration.containsKey(key)
-                && (isVersion2() || !FeatureLevel.isStored(this))
-                && !deletions.contains(key, "");
+    public boolean isUnexplained(ConfigKey key, String md5) {
+        if (!losses.recovering() || losses.settled().contains(key)) {
+            return false;
+        }
+        ConfigEntry entry = configuration.get(key);
+        if (entry != null) {
+            return Math.max(entry.changedMillis(), gray.of(key).changedMillis()) < losses.restoredMillis();
+        }
+        return !gray.of(key).hasText(md5)
+                && !deletions.explain(key, md5)
+                && history.versions(key).stream()
+                        .noneMatch(version -> version.entry().md5().equals(md5));
     }
 
-    /** Like the other form, for a client that has the text with this MD5. One that a gray release has given it is not lost. */
-    public boolean isLost(ConfigKey key, String md5) {
-        return !md5.isEmpty() && isLost(key) && !deletions.contains(key, md5);
+    /** Returns whether an absent entry may be a lost one, for a client that knows only its name. */
+    public boolean mayBeLost(ConfigKey key) {
+        return losses.marks().containsKey(key) || isUnexplained(key, "") && history.newest(key) == null;
     }
 
     /** Whether commands apply as they do from 2.0.0 on. The logs of earlier releases lack those rules. */

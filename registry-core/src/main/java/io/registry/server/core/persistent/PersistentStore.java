@@ -86,8 +86,11 @@ public final class PersistentStore {
             }
         });
         Stream.of(before, other)
-                .flatMap(each ->
-                        Stream.concat(each.configuration().keySet().stream(), each.gray().byEntry().keySet().stream()))
+                .flatMap(each -> Stream.of(
+                        each.configuration(),
+                        each.gray().byEntry(),
+                        each.losses().marks()))
+                .flatMap(byKey -> byKey.keySet().stream())
                 .distinct()
                 .map(key -> new ConfigChange(before.texts(key), other.texts(key)))
                 .filter(change -> !change.before().equals(change.after()))

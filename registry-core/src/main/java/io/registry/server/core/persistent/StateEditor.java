@@ -12,9 +12,11 @@ import io.registry.server.core.model.config.ConfigHistory;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigTexts;
 import io.registry.server.core.model.config.ConfigVersion;
+import io.registry.server.core.model.config.Deletions;
 import io.registry.server.core.model.config.GrayRelease;
 import io.registry.server.core.model.config.GrayReleases;
 import io.registry.server.core.model.config.HistoryRules;
+import io.registry.server.core.model.config.Losses;
 import io.registry.server.core.model.config.WriteContext;
 import io.registry.server.core.model.naming.ClusterConfig;
 import io.registry.server.core.model.naming.InstanceOverride;
@@ -155,15 +157,22 @@ final class StateEditor {
 
     /**
      * Gives an entry the content of another, and records a version. Does nothing if it has that content. A removal also ends
-     * its gray releases, and leaves a tombstone even if the entry is absent.
+     * its gray releases, and even a write without an effect repairs a lost entry.
      */
     PersistentChange changeConfig(ConfigKey key, @Nullable ConfigEntry content, WriteContext context) {
         if (content == null) {
             state.gray().of(key).all().forEach(release -> changeGray(key, release.name(), null, context));
         }
         ConfigEntry before = state.configuration().get(key);
-        if (content == null && (before != null || state.isLost(key))) {
+        if (content == null && (before != null || !state.deletions().contains(key, ""))) {
             addTombstone(key, "");
+        }
+        if (state.losses().marks().containsKey(key)) {
+            setLosses(state.losses().with(key, null));
+        }
+        // Without a restore, no listener can mark an existing entry.
+        if (content == null || state.losses().restoredMillis() != 0) {
+            settle(key);
         }
         if (!alters(key, content)) {
             return configChange(key);
@@ -222,10 +231,30 @@ final class StateEditor {
         return content == null ? before != null : before == null || !content.hasContentOf(before);
     }
 
+    /** A member of 2.0.0 needs them until the upgrade is finalized. This goes in 2.2.0. */
     private void addTombstone(ConfigKey key, String md5) {
-        if (state.isVersion2()) {
+        if (FeatureLevel.of(state) == FeatureLevel.VERSION_2_0) {
             state = state.with(copy -> copy.deletions = copy.deletions.plus(key, md5));
         }
+    }
+
+    private void settle(ConfigKey key) {
+        Losses losses = state.losses();
+        if (losses.recovering()
+                && FeatureLevel.of(state) >= FeatureLevel.VERSION_2_1
+                && !losses.settled().contains(key)) {
+            setLosses(losses.settling(key));
+        }
+    }
+
+    void setLosses(Losses losses) {
+        state = state.with(copy -> copy.losses = losses);
+    }
+
+    PersistentChange endRecovery() {
+        state = state.with(copy -> copy.deletions = Deletions.NONE);
+        setLosses(state.losses().recovered());
+        return PersistentChange.ELSEWHERE;
     }
 
     private PersistentChange putConfig(ConfigKey key, @Nullable ConfigEntry entry) {
@@ -250,11 +279,14 @@ final class StateEditor {
                         && content.entry().hasContentOf(before.entry())) {
             return configChange(key);
         }
-        // Without a base text, the clients that leave the release have none. Others may hold a lost one, and keep it.
+        // Without a base text, the clients that leave the release have none, and that is no loss.
         if (before != null
                 && texts.plain() == null
                 && (content == null || !content.rule().equals(before.rule()))) {
             addTombstone(key, before.entry().md5());
+            if (content == null && texts.loss() == null) {
+                settle(key);
+            }
         }
         // Later than all that a client may hold, whatever the clocks say.
         long at = Math.max(

@@ -7,7 +7,6 @@ import io.registry.distro.port.Cancellable;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.model.config.ConfigKey;
-import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.core.persistent.PersistentStore;
 import io.registry.server.core.push.PushBatch.Recipient;
 import io.registry.server.net.ip.Spellings;
@@ -23,6 +22,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * content and listens again. A client that misses every notification catches up with its next listen request, some
  * minutes later.
  *
- * <p><b>Threading</b>: on the loop, except {@link #notifyWhen}, {@link #read}, {@link #holdsLostText},
+ * <p><b>Threading</b>: on the loop, except {@link #notifyWhen}, {@link #read},
  * {@link #copies} and the methods that return a stage.
  */
 public final class ConfigListeners implements Consumer<RegistryEvent> {
@@ -119,9 +119,6 @@ public final class ConfigListeners implements Consumer<RegistryEvent> {
     /** Includes all listeners that reject or retry their text, so that no scan has to visit the others. */
     private final Set<Listener> suspects = new LinkedHashSet<>();
 
-    /** Includes all listeners that have the text of a lost entry. */
-    private final Set<Listener> holders = new LinkedHashSet<>();
-
     private boolean recheckScheduled;
 
     public ConfigListeners(
@@ -182,29 +179,6 @@ public final class ConfigListeners implements Consumer<RegistryEvent> {
         if (listener.view.outcome().state() == ListenerState.REJECTED) {
             suspects.add(listener);
         }
-        if (holdsLostText(listener)) {
-            holders.add(listener);
-        }
-    }
-
-    /** Returns whether a client listens to a {@linkplain PersistentState#isLost lost} entry, and has a text of it. */
-    public boolean holdsLostText(ClientId client, ConfigKey key) {
-        Listener listener = listener(client, key);
-        return listener != null && holdsLostText(listener);
-    }
-
-    private boolean holdsLostText(Listener listener) {
-        PersistentState state = store.state();
-        ConfigKey key = listener.named.key();
-        return state.isLost(key, listener.view.md5()) && state.texts(key).pick(listener.view.claims()) == null;
-    }
-
-    /** Counts the listeners on this member that have the text of a lost entry, by entry. */
-    public Map<ConfigKey, Integer> lostEntries() {
-        holders.removeIf(listener -> !holdsLostText(listener));
-        Map<ConfigKey, Integer> counts = new LinkedHashMap<>();
-        holders.forEach(listener -> counts.merge(listener.named.key(), 1, Integer::sum));
-        return counts;
     }
 
     private @Nullable Listener listener(ClientId client, ConfigKey key) {
@@ -309,8 +283,14 @@ public final class ConfigListeners implements Consumer<RegistryEvent> {
     /**
      * Notifies listeners once this member has caught up. Their copies differ from its text, and if that proves to be the
      * newest, no change will follow to tell them. Until then they hear of no change, since their copies may be newer than it.
+     *
+     * @param keeps says by then whether a listener must keep its content, as that of a lost entry
      */
-    public void notifyWhen(BooleanSupplier caughtUp, ClientId client, List<ConfigKey> keys) {
+    public void notifyWhen(
+            BooleanSupplier caughtUp,
+            BiPredicate<ConfigKey, ConfigListenerView> keeps,
+            ClientId client,
+            List<ConfigKey> keys) {
         loop.post(() -> {
             Subscribed subscribed = clients.get(client);
             if (subscribed != null) {
@@ -320,17 +300,17 @@ public final class ConfigListeners implements Consumer<RegistryEvent> {
                         .forEach(undecided::add);
             }
             if (!recheckScheduled) {
-                recheck(caughtUp);
+                recheck(caughtUp, keeps);
             }
         });
     }
 
-    private void recheck(BooleanSupplier caughtUp) {
+    private void recheck(BooleanSupplier caughtUp, BiPredicate<ConfigKey, ConfigListenerView> keeps) {
         recheckScheduled = !undecided.isEmpty() && !caughtUp.getAsBoolean();
         if (recheckScheduled) {
-            var unused = loop.after(RECHECK_DELAY, () -> recheck(caughtUp));
+            var unused = loop.after(RECHECK_DELAY, () -> recheck(caughtUp, keeps));
         } else {
-            undecided.removeIf(this::holdsLostText);
+            undecided.removeIf(listener -> keeps.test(listener.named.key(), listener.view));
             schedule(undecided);
             undecided.clear();
         }
@@ -385,7 +365,6 @@ public final class ConfigListeners implements Consumer<RegistryEvent> {
     private void forget(Listener listener) {
         undecided.remove(listener);
         suspects.remove(listener);
-        holders.remove(listener);
         stopAwaiting(listener);
         ConfigKey key = listener.named.key();
         Map<ClientId, Listener> ofKey = byKey.get(key);

@@ -41,7 +41,7 @@ record FuzzyConfigs(PersistentStore store) implements FuzzyCatalog<ConfigKey> {
 
     @Override
     public boolean isGone(ConfigKey key) {
-        return !exists(key) && !store.state().isLost(key);
+        return !exists(key) && !store.state().mayBeLost(key);
     }
 
     @Override

@@ -12,7 +12,6 @@ import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigVersion;
-import io.registry.server.core.model.config.GrayClient;
 import io.registry.server.core.model.config.GrayRule;
 import io.registry.server.core.model.config.Precondition;
 import io.registry.server.core.persistent.CommandResult;
@@ -28,7 +27,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -341,42 +339,6 @@ class ConfigOperatorTest {
         await(behind.gray().publish(ALICE, KEY, percent("r"), text("next"), Precondition.ANY));
         await(behind.gray().promote(ALICE, KEY, "r", Precondition.ANY, Precondition.ANY, ""));
         assertThat(entry().text()).isEqualTo("next");
-    }
-
-    @Test
-    void aGrayReleaseOfALostEntryTakesOnlyItsOwnTextsAway() {
-        GrayOperator gray = member(FeatureLevel.SUPPORTED, 30, 0).gray();
-        await(gray.publish(
-                ALICE, KEY, GrayRules.of("r", GrayRule.Kind.ADDRESSES, "127.0.0.9"), text("first"), Precondition.ANY));
-        await(gray.publish(
-                ALICE,
-                KEY,
-                GrayRules.of("r", GrayRule.Kind.ADDRESSES, "127.0.0.8/31"),
-                text("next"),
-                Precondition.ANY));
-        assertThat(copyOf("the last copy")).isEqualTo(ConfigOperator.Copy.LOST);
-
-        await(gray.stop(ALICE, KEY, "r", Precondition.ANY, ""));
-
-        assertThat(copyOf("the last copy")).isEqualTo(ConfigOperator.Copy.LOST);
-        assertThat(List.of(copyOf("first"), copyOf("next"))).containsOnly(ConfigOperator.Copy.STALE);
-        await(configuration.remove(ALICE, KEY));
-        assertThat(copyOf("the last copy")).isEqualTo(ConfigOperator.Copy.STALE);
-    }
-
-    @Test
-    void anEditOfAGrayReleaseTakesNoCopyOfItsEarlierTextAway() {
-        GrayOperator gray = member(FeatureLevel.SUPPORTED, 30, 0).gray();
-        GrayRule rule = GrayRules.of("r", GrayRule.Kind.ADDRESSES, "127.0.0.9");
-
-        await(gray.publish(ALICE, KEY, rule, text("recovered"), Precondition.ANY));
-        await(gray.publish(ALICE, KEY, rule, text("edited"), Precondition.ANY));
-
-        assertThat(copyOf("recovered")).isEqualTo(ConfigOperator.Copy.LOST);
-    }
-
-    private ConfigOperator.Copy copyOf(String text) {
-        return configuration.compare(KEY, new GrayClient("127.0.0.1", Map.of(), ""), ConfigOperator.md5(text));
     }
 
     @Test

@@ -19,6 +19,7 @@ import io.registry.server.core.model.config.ConfigVersion;
 import io.registry.server.core.model.config.GrayRelease;
 import io.registry.server.core.model.config.GrayRule;
 import io.registry.server.core.model.config.HistoryRules;
+import io.registry.server.core.model.config.Losses;
 import io.registry.server.core.model.config.Precondition;
 import io.registry.server.core.model.config.WriteContext;
 import io.registry.server.core.model.naming.CheckRule;
@@ -179,6 +180,12 @@ class PersistentFormatTest {
             new CheckCommand.PutCheckRule(Traffic.defaultOf("dev"), CheckRule.http("/ready", 8081)),
             new CheckCommand.RemoveCheckRule(SERVICE));
 
+    private static final List<PersistentCommand> LOSSES = List.of(
+            new LossCommand.AcceptLosses(),
+            new LossCommand.BeginRecovery(38),
+            new LossCommand.MarkLost(Map.of(new ConfigKey("dev", "shop", "lost.yaml"), new Losses.Mark(39, "md5"))),
+            new LossCommand.EndRecovery(40));
+
     private static final PersistentCommand REVOKE_JWTS = new AccountCommand.RevokeJwts("m", 5);
     private static final PersistentCommand ACCEPT_KEY = new AccountCommand.AcceptKey(new VerifyingKey("n", "o", 6, 7));
 
@@ -189,7 +196,15 @@ class PersistentFormatTest {
             CONTEXT);
 
     static Stream<PersistentCommand> samples() {
-        return Stream.of(WRITES, OTHERS, ACCOUNTS, GRAY, TRAFFIC, CHECKS, List.of(REVOKE_JWTS, ACCEPT_KEY, CHANGE_SET))
+        return Stream.of(
+                        WRITES,
+                        OTHERS,
+                        ACCOUNTS,
+                        GRAY,
+                        TRAFFIC,
+                        CHECKS,
+                        LOSSES,
+                        List.of(REVOKE_JWTS, ACCEPT_KEY, CHANGE_SET))
                 .flatMap(List::stream);
     }
 
@@ -202,7 +217,8 @@ class PersistentFormatTest {
     @Test
     void everyCommandKeepsItsLevel() {
         assertThat(samples())
-                .allMatch(command -> command.featureLevel() == (CHECKS.contains(command) ? 15 : FeatureLevel.BASELINE));
+                .allMatch(command -> command.featureLevel()
+                        == (CHECKS.contains(command) || LOSSES.contains(command) ? 15 : FeatureLevel.BASELINE));
         assertThat(new ConfigCommand.PublishGray(CONFIG, "x".repeat(65), null, null, Precondition.ANY, CONTEXT)
                         .featureLevel())
                 .isEqualTo(15);
@@ -223,7 +239,7 @@ class PersistentFormatTest {
     @Test
     void aSnapshotHasEveryRecordOfTheSchemaInItsOrder() throws IOException {
         PersistentStore store = new PersistentStore();
-        Stream.of(GRAY, WRITES, ACCOUNTS, TRAFFIC, CHECKS, List.of(REVOKE_JWTS, ACCEPT_KEY))
+        Stream.of(GRAY, WRITES, ACCOUNTS, TRAFFIC, CHECKS, LOSSES, List.of(REVOKE_JWTS, ACCEPT_KEY))
                 .flatMap(List::stream)
                 .forEach(store::apply);
         store.apply(MARK);
@@ -270,6 +286,25 @@ class PersistentFormatTest {
                         .orElseThrow()
                         .encode()
                         .toByteArray());
+    }
+
+    @Test
+    void aRecoveryAndItsMarksKeepTheirBytes() throws IOException {
+        PersistentStore store = new PersistentStore();
+        store.apply(FeatureLevel.commit(FeatureLevel.VERSION_2_1));
+        LOSSES.forEach(store::apply);
+        store.apply(TOMBSTONE.get(1));
+
+        for (RecordKind<?, ?> kind : List.of(LossStorage.RECOVERY, LossStorage.MARKS)) {
+            Golden.verified(
+                    "record." + kind.field(),
+                    kind.records(store.state())
+                            .findFirst()
+                            .orElseThrow()
+                            .encode()
+                            .toByteArray());
+        }
+        assertThat(ConfigStorage.TOMBSTONES.records(store.state())).isEmpty();
     }
 
     @ParameterizedTest

@@ -1,9 +1,11 @@
 package io.registry.server.core.persistent;
 
 import io.registry.server.core.model.config.ChunkedText;
+import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigVersion;
 import io.registry.server.core.model.config.GrayRule;
 import io.registry.server.core.model.config.HistoryRules;
+import io.registry.server.core.model.config.Losses;
 import io.registry.server.core.model.config.Precondition;
 import io.registry.server.core.model.naming.HealthCheck;
 import io.registry.server.core.model.naming.OverrideTarget;
@@ -18,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -117,6 +120,12 @@ public final class RandomCommands {
                 case 1 -> new GrayRule(text(), GrayRule.Kind.LABELS, "a=b,c&&d=" + random.nextInt(3));
                 default -> new GrayRule(text(), GrayRule.Kind.PERCENT, Integer.toString(random.nextInt(100)));
             };
+        } else if (type == Losses.Mark.class) {
+            return new Losses.Mark(random.nextLong(), text()).plus(Set.of(text()));
+        } else if (generic instanceof ParameterizedType map
+                && type == Map.class
+                && map.getActualTypeArguments()[0] == ConfigKey.class) {
+            return Map.of(record(ConfigKey.class), value(Losses.Mark.class, Losses.Mark.class));
         } else if (type == Map.class) {
             Map<String, String> pairs = new LinkedHashMap<>();
             for (int i = random.nextInt(5); i > 0; i--) {

@@ -16,9 +16,16 @@ class RecordKindTest {
             AccountStorage.VERIFYING_KEYS,
             ConfigStorage.GRAY_ENDS,
             ConfigStorage.HISTORY_MARKS,
-            ConfigStorage.TOMBSTONES);
+            ConfigStorage.TOMBSTONES,
+            LossStorage.RECOVERY,
+            LossStorage.MARKS);
     private static final List<RecordKind<?, ?>> WITHOUT_SIZE = List.of(
-            ConfigStorage.VERSIONS, ConfigStorage.GRAY_ENDS, ConfigStorage.HISTORY_MARKS, ConfigStorage.TOMBSTONES);
+            ConfigStorage.VERSIONS,
+            ConfigStorage.GRAY_ENDS,
+            ConfigStorage.HISTORY_MARKS,
+            ConfigStorage.TOMBSTONES,
+            LossStorage.RECOVERY,
+            LossStorage.MARKS);
 
     @Test
     void everyKindIsSizedRestoredAndVerified() {

@@ -118,7 +118,7 @@ class ConfigListenersTest {
         publish(KEY, "new");
         CoreFixture.Receiver client = listen(core.connect("1"), "old");
         AtomicBoolean caughtUp = new AtomicBoolean();
-        listeners.notifyWhen(caughtUp::get, client.client, List.of(KEY));
+        listeners.notifyWhen(caughtUp::get, (entry, listener) -> false, client.client, List.of(KEY));
         core.time.advance(Duration.ofSeconds(10));
         assertThat(client.pushes).isEmpty();
 
@@ -133,8 +133,8 @@ class ConfigListenersTest {
         publish(KEY, "oldest");
         CoreFixture.Receiver ahead = listen(core.connect("1"), "new");
         CoreFixture.Receiver level = listen(core.connect("2"), "old");
-        listeners.notifyWhen(() -> false, ahead.client, List.of(KEY));
-        listeners.notifyWhen(() -> false, level.client, List.of(KEY));
+        listeners.notifyWhen(() -> false, (entry, listener) -> false, ahead.client, List.of(KEY));
+        listeners.notifyWhen(() -> false, (entry, listener) -> false, level.client, List.of(KEY));
         core.time.advance(Duration.ZERO);
         listen(level, "oldest");
 

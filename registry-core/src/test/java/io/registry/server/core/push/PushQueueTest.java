@@ -183,7 +183,11 @@ class PushQueueTest {
                                 new GrayClient("127.0.0.1", Map.of(), ""))));
         overdraw();
 
-        run(POLL, BUSY, tick -> core.configListeners.notifyWhen(() -> true, client.client, List.of(key)));
+        run(
+                POLL,
+                BUSY,
+                tick -> core.configListeners.notifyWhen(
+                        () -> true, (entry, listener) -> false, client.client, List.of(key)));
         assertThat(client.pushes).isEmpty();
         run(URGENT_DELAY + TICK, BUSY, tick -> {});
         assertThat(client.pushes).hasSize(1);

@@ -116,7 +116,8 @@ class OverrideCostTest {
                 GrayIndex.EMPTY,
                 Traffic.NONE,
                 empty.deletions(),
-                empty.checks());
+                empty.checks(),
+                empty.losses());
         core.loop.post(() -> core.store.restore(state).forEach(core.services::changed));
         assertThat(core.shown(ORDERS)).hasSize(instanceCount);
     }

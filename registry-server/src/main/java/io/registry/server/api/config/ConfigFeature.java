@@ -1,6 +1,7 @@
 package io.registry.server.api.config;
 
 import io.registry.server.core.config.HistoryExpiry;
+import io.registry.server.core.config.RecoveryTimer;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.member.MajorityClock;
 import io.registry.server.core.member.Problem;
@@ -16,7 +17,6 @@ import java.util.function.Consumer;
 public final class ConfigFeature implements Feature {
 
     private final NodeContext node;
-    private final PolledCopies copies;
     private final ConfigPolls polls;
     private final ListenerQueries listeners;
     private final LongTexts longTexts;
@@ -32,14 +32,7 @@ public final class ConfigFeature implements Feature {
             long textCacheBytes) {
         this.node = node;
         longTexts = new LongTexts(encodedCharsMax, textCacheBytes);
-        copies = new PolledCopies(
-                polled -> {
-                    var unused = node.members().askOthers(PolledCopies.NOTE, polled);
-                },
-                node.nanos(),
-                heldMax / ConfigPolls.ENTRY_BYTES);
-        node.members().handle(PolledCopies.NOTE, copies::note);
-        polls = new ConfigPolls(node.configuration(), node.policy(), node.loop(), copies, heldMax, requestsMax);
+        polls = new ConfigPolls(node.configuration(), node.policy(), node.loop(), heldMax, requestsMax);
         listeners = new ListenerQueries(
                 node.configuration(), node.core().configListeners(), polls, node.members(), node.policy());
         historyExpiry = new HistoryExpiry(node.loop(), node.configuration().history(), majority::wallMillis);
@@ -56,6 +49,7 @@ public final class ConfigFeature implements Feature {
         Rollbacks rollbacks = new Rollbacks(calls, healing);
         new ConfigRoutes(calls, rollbacks, polls, longTexts, node.policy(), node.nanos()).addTo(routes);
         listeners.addTo(routes);
+        new LostRoutes(node.configuration(), node.policy()).addTo(routes);
         new CheckRoutes(node.configuration()).addTo(routes);
         SetRollbacks sets = new SetRollbacks(new ChangeSetCalls(calls, node.policy()), rollbacks, healing);
         new ChangeSetRoutes(sets).addTo(routes);
@@ -70,7 +64,7 @@ public final class ConfigFeature implements Feature {
     @Override
     public void problems(Consumer<Problem> found) {
         new RejectionProblems(node.core().configListeners()).collect(found);
-        new LostEntryProblems(node.configuration(), node.core().configListeners(), copies::counts).collect(found);
+        new LostEntryProblems(node.configuration().lost()).collect(found);
     }
 
     @Override
@@ -81,6 +75,7 @@ public final class ConfigFeature implements Feature {
     @Override
     public void serving() {
         historyExpiry.start();
+        new RecoveryTimer(node.loop(), node.configuration()).start();
     }
 
     /** Answers the open polls. Their clients poll again at once, so the HTTP port must close next. */

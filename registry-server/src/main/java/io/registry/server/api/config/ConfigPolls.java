@@ -22,9 +22,7 @@ import io.registry.server.http.HttpCall;
 import io.registry.server.http.LongPollHandler;
 import io.registry.server.http.Operation;
 import io.registry.server.http.Param;
-import io.registry.server.http.RejectedRequest;
 import io.registry.server.http.Response;
-import io.registry.server.http.ResultBody;
 import io.registry.server.net.ip.Spellings;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
@@ -66,7 +64,7 @@ final class ConfigPolls implements LongPollHandler, ConfigListeners.Polls, Consu
     private static final Param<String> NO_WAIT = Param.text(
                     "Long-Pulling-Timeout-No-Hangup", "With any value, the poll does not wait.")
             .inHeader();
-    static final Param<String> APPLICATION = Param.text(
+    private static final Param<String> APPLICATION = Param.text(
                     "Client-AppName", "The client's application, by which the server knows it as a listener.")
             .inHeader();
 
@@ -82,7 +80,7 @@ final class ConfigPolls implements LongPollHandler, ConfigListeners.Polls, Consu
     private static final long HELD_MILLIS_MAX = 60_000;
 
     /** The memory for one entry of a poll, excluding its names. */
-    static final long ENTRY_BYTES = 600;
+    private static final long ENTRY_BYTES = 600;
 
     /** One in so many open requests is reserved for delayed errors. */
     private static final int REFUSALS_PART = 8;
@@ -146,7 +144,6 @@ final class ConfigPolls implements LongPollHandler, ConfigListeners.Polls, Consu
     private final ConfigOperator configuration;
     private final AccessPolicy policy;
     private final DistroTimer timer;
-    private final PolledCopies copies;
     private final Map<ConfigKey, Set<Poll>> byKey = new ConcurrentHashMap<>();
     private final Set<Poll> all = ConcurrentHashMap.newKeySet();
     private final AtomicLong held = new AtomicLong();
@@ -162,14 +159,7 @@ final class ConfigPolls implements LongPollHandler, ConfigListeners.Polls, Consu
      * @param heldMax the memory limit for the entries of all waiting polls, in bytes
      * @param requestsMax the limit for their open requests
      */
-    ConfigPolls(
-            ConfigOperator configuration,
-            AccessPolicy policy,
-            DistroTimer timer,
-            PolledCopies copies,
-            long heldMax,
-            int requestsMax) {
-        this.copies = copies;
+    ConfigPolls(ConfigOperator configuration, AccessPolicy policy, DistroTimer timer, long heldMax, int requestsMax) {
         this.pollsMax = requestsMax - requestsMax / REFUSALS_PART;
         this.pollPermits = new Semaphore(pollsMax);
         this.refusalPermits = new Semaphore(requestsMax - pollsMax);
@@ -252,16 +242,11 @@ final class ConfigPolls implements LongPollHandler, ConfigListeners.Polls, Consu
                     }));
         }
         StringBuilder changed = new StringBuilder();
-        List<PolledCopies.Copy> lost = new ArrayList<>();
         for (WatchedEntry each : watched) {
-            ConfigOperator.Copy copy = poll.compare(each);
-            if (copy == ConfigOperator.Copy.STALE) {
+            if (poll.compare(each) == ConfigOperator.Copy.STALE) {
                 changed.append(each.line());
-            } else if (copy == ConfigOperator.Copy.LOST) {
-                lost.add(new PolledCopies.Copy(each.key(), poll.address, poll.application));
             }
         }
-        copies.polled(lost);
         // Nothing else tells an undecided client that this member has caught up, so let it ask again soon.
         Duration timeout = poll.undecided ? REFUSED_AFTER : held(Objects.requireNonNullElse(call.header(TIMEOUT), ""));
         if (!waits || !changed.isEmpty() || stopping) {
@@ -376,15 +361,6 @@ final class ConfigPolls implements LongPollHandler, ConfigListeners.Polls, Consu
         return all.stream()
                 .filter(poll -> poll.entries.keySet().stream().anyMatch(wanted))
                 .map(poll -> new ConfigListeners.Poller(poll.address, poll.application, poll.version));
-    }
-
-    /** Refuses the read of an absent entry if the entry is lost, and the caller's polls have a text of it. */
-    void checkNoCopy(HttpCall call, ConfigKey key) {
-        if (copies.contains(new PolledCopies.Copy(key, call.address().apparent(), application(call)))
-                && configuration.isLost(key)) {
-            // After a status of 500 or more, nacos-client would ask one member after another until its timeout.
-            throw new RejectedRequest(ResultBody.error(409, ResultBody.Code.CONFLICT, ConfigOperator.whyLost(key)));
-        }
     }
 
     private static String application(HttpCall call) {

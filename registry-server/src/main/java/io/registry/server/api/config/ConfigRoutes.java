@@ -49,7 +49,7 @@ final class ConfigRoutes {
             LongSupplier nanos) {
         ConfigOperator configuration = calls.configuration();
         ConfigSearch search = new ConfigSearch(configuration, policy, longTexts);
-        this.entries = new EntryOperations(calls, polls, longTexts);
+        this.entries = new EntryOperations(calls, longTexts);
         this.lists = new ListOperations(
                 search, new ConfigBatches(calls, policy), new NamespaceComparison(configuration, policy, nanos));
         this.texts = new TextSearch(configuration, policy);

@@ -8,6 +8,7 @@ import io.registry.server.http.HttpCall;
 import io.registry.server.http.Operation;
 import io.registry.server.http.Param;
 import io.registry.server.http.RecordJson;
+import io.registry.server.http.RejectedRequest;
 import io.registry.server.http.Response;
 import io.registry.server.http.ResultBody;
 import io.registry.server.http.V1Result;
@@ -43,11 +44,9 @@ final class EntryOperations {
     }
 
     private final ConfigCalls calls;
-    private final ConfigPolls polls;
     private final LongTexts longTexts;
 
-    EntryOperations(ConfigCalls calls, ConfigPolls polls, LongTexts longTexts) {
-        this.polls = polls;
+    EntryOperations(ConfigCalls calls, LongTexts longTexts) {
         this.calls = calls;
         this.longTexts = longTexts;
     }
@@ -108,7 +107,6 @@ final class EntryOperations {
         return Operation.of("Returns the text of an entry.", this::readV2)
                 .params(ConfigParams.KEY, ConfigCalls.TAG)
                 .params(HttpClaims.HEADERS)
-                .params(ConfigPolls.APPLICATION)
                 .returns(String.class);
     }
 
@@ -125,7 +123,6 @@ final class EntryOperations {
         return Operation.of("Returns the text that this client gets, or code 20004 if there is none.", this::readV3)
                 .params(ConfigParams.KEY, ConfigParams.CONSISTENT, ConfigCalls.TAG)
                 .params(HttpClaims.HEADERS)
-                .params(ConfigPolls.APPLICATION)
                 .returns(EntryRow.class);
     }
 
@@ -147,8 +144,12 @@ final class EntryOperations {
 
     private ConfigTexts.@Nullable Served serve(HttpCall call) {
         ConfigTexts.Served served = calls.serve(call);
-        if (served == null) {
-            polls.checkNoCopy(call, call.params().get(ConfigParams.KEY));
+        String lost = served == null
+                ? calls.configuration().lost().refusal(call.params().get(ConfigParams.KEY))
+                : null;
+        if (lost != null) {
+            // After a status of 500 or more, nacos-client would ask one member after another until its timeout.
+            throw new RejectedRequest(ResultBody.error(409, ResultBody.Code.CONFLICT, lost));
         }
         return served;
     }

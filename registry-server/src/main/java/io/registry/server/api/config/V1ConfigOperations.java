@@ -106,7 +106,6 @@ final class V1ConfigOperations {
                 .params(ConfigSearch.LIST, EXPORT, ConfigSearch.EXPORT)
                 .params(ConfigParams.KEY, EntryOperations.SHOW, ConfigCalls.TAG, BETA)
                 .params(HttpClaims.HEADERS)
-                .params(ConfigPolls.APPLICATION)
                 .returnsText()
                 .returnsBare(EntryRow.class)
                 .returnsBare(V1Result.class, GrayRow.class)

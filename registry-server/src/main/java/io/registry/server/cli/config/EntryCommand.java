@@ -189,7 +189,7 @@ public abstract class EntryCommand extends ConfigCommand {
     @Command(
             description = {
                 "Deletes an entry, and stops its gray releases. Its versions stay.",
-                "Exits with 1 if there is none, and no listener has a text of it."
+                "Exits with 1 if there is none, and it is not lost."
             },
             footer = "registry config delete -n prod ORDERS/new-pool.yaml --heal")
     public static final class Delete extends EntryCommand {
@@ -206,7 +206,7 @@ public abstract class EntryCommand extends ConfigCommand {
             EntryStore store = storeToChange(terminal, message.text);
             Entry before = store.read(key);
             if (before == null) {
-                if (!Listeners.of(store, key, "").has(ListenerState.BEHIND)) {
+                if (!LostCommand.isLost(store.server(), key)) {
                     return absent(terminal, key);
                 }
                 store.deleteLost(key);

@@ -11,7 +11,6 @@ import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.GrayRule;
 import io.registry.server.core.push.ListenerState;
 import io.registry.server.core.query.Paging;
-import io.registry.server.remote.ConfigClient;
 import io.registry.server.remote.Entry;
 import io.registry.server.remote.Json;
 import io.registry.server.remote.RemoteException;
@@ -139,21 +138,6 @@ public abstract class GrayCommand extends EntryCommand {
         }
     }
 
-    /**
-     * Returns whether a listener outside all releases has a text of an absent entry; false if the server does not tell.
-     * The server does not refuse by itself: while it asked the members, a later stop could overtake the start. And an import
-     * must be able to bring a release without a base text to the clients that have it.
-     */
-    private static boolean isHeld(EntryStore store, ConfigKey key) throws InterruptedException {
-        try {
-            ConfigClient optional = new ConfigClient(store.server().withoutPrompt());
-            return Listeners.of(new EntryStore(optional, store.terminal(), ""), key, "")
-                    .has(ListenerState.BEHIND);
-        } catch (RemoteException e) {
-            return false;
-        }
-    }
-
     private static String labels(JsonNode listener) {
         return Json.texts(listener.path("labels")).entrySet().stream()
                 .map(Object::toString)
@@ -272,11 +256,6 @@ public abstract class GrayCommand extends EntryCommand {
             GrayRule rule = options.get(release, present);
             Entry before = present == null ? readForWrite(terminal, store, key) : present;
             if (before == null) {
-                // The end of such a release takes its text from all who have it, also from those that it never reached.
-                if (isHeld(store, key)) {
-                    throw new CommandFailure(Entry.name(key) + ": lost, and running applications have its text"
-                            + " (expected: a base text, by config put, before a gray release)");
-                }
                 terminal.note(noSuchEntry(key) + "; a promotion would create it");
             }
             if (options.dryRun && text.isEmpty() && file.toString().equals("-")) {

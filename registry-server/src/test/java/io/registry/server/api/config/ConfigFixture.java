@@ -53,8 +53,7 @@ final class ConfigFixture {
     }
 
     ConfigPolls pollsWithRoom(long bytes) {
-        return new ConfigPolls(
-                configuration, policy(), loop, new PolledCopies(others -> {}, System::nanoTime, 9), bytes, 9);
+        return new ConfigPolls(configuration, policy(), loop, bytes, 9);
     }
 
     AccessPolicy policy() {

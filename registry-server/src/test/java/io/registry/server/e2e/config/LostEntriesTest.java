@@ -10,7 +10,6 @@ import io.registry.server.testkit.ConfigClient;
 import io.registry.server.testkit.Http;
 import io.registry.server.testkit.ReleasedData;
 import io.registry.server.testkit.ReleasedVersion;
-import io.registry.server.testkit.SharedServer;
 import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
@@ -19,12 +18,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
-/** A client has the text of an entry that the server lacks. It is told of a deletion only if the server has seen one. */
-@ExtendWith(SharedServer.class)
+/** A client has the text of an entry that the server lacks. While the server recovers, that marks the entry as lost. */
 @Tag("configuration")
 @Tag("node")
 class LostEntriesTest {
@@ -34,10 +33,18 @@ class LostEntriesTest {
     private static final int ABSENT = 300;
 
     private final String group = Unique.name("G");
-    private final TestServer shared;
 
-    LostEntriesTest(TestServer shared) {
-        this.shared = shared;
+    /** Not the shared server, whose recovery ends while the tests run. */
+    private static TestServer shared;
+
+    @BeforeAll
+    static void start() {
+        shared = TestServer.start();
+    }
+
+    @AfterAll
+    static void stop() {
+        shared.close();
     }
 
     @Test
@@ -47,8 +54,8 @@ class LostEntriesTest {
             assertThat(stale(holder, "lost")).isEmpty();
             assertThat(holder.query("lost").errorCode()).isEqualTo(500);
             assertThat(holder.query("lost").text("message")).contains(group, "a restore, an import");
-            newcomer.listen("", "lost");
-            assertThat(newcomer.query("lost").errorCode()).isEqualTo(ABSENT);
+            assertThat(newcomer.query("lost").text("message")).contains("registry config lost --accept");
+            assertThat(newcomer.query("other").errorCode()).isEqualTo(ABSENT);
 
             newcomer.publish("lost", "limit=6");
 
@@ -73,19 +80,17 @@ class LostEntriesTest {
         }
     }
 
-    /** Its end, or another rule, would take the same text from the listeners that it never reached. */
     @Test
-    void theCommandStartsNoGrayReleaseOfALostEntry() {
+    void theEndOfAGrayReleaseTakesNoLastCopy() {
         Shell operator = new Shell(Map.of(ServerOptions.SERVER, shared.address()));
-        Object[] release = {group + "/lost", "canary", "--addresses=127.0.0.9", "--text=limit=5"};
         try (ConfigClient holder = ConfigClient.on(shared, group)) {
             assertThat(stale(holder, "lost")).isEmpty();
 
-            assertThat(operator.run("config gray start", release).is(2).err()).contains("lost", "config put");
+            operator.ok("config gray start", group + "/lost", "canary", "--addresses=127.0.0.9", "--text=limit=5");
+            operator.ok("config gray stop", group + "/lost", "canary");
 
-            operator.ok("config put", group + "/lost", "--text=limit=5");
-            operator.ok("config gray start", release);
-            operator.ok("config delete", group + "/lost");
+            assertThat(stale(holder, "lost")).isEmpty();
+            assertThat(holder.query("lost").errorCode()).isEqualTo(500);
         }
     }
 
@@ -106,7 +111,7 @@ class LostEntriesTest {
                         .body())
                 .contains("a restore, an import");
         shop.get("/v2/cs/config", "group", group, "dataId", "lost").expect(409);
-        shared.http().get(CONFIGS, "group", group, "dataId", "lost").expect(404);
+        shared.http().get(CONFIGS, "group", group, "dataId", "lost").expect(409);
 
         CompletableFuture<Http.Response> waiting = poll(shop, "lost");
         Await.until(
@@ -172,9 +177,7 @@ class LostEntriesTest {
                 .post(CONFIGS, "group", group, "dataId", "beta", "content", "limit=5")
                 .ok();
         try (ConfigClient holder = ConfigClient.on(shared, group)) {
-            assertThat(stale(holder, "beta"))
-                    .as("a release for others says nothing of this text")
-                    .isEmpty();
+            assertThat(stale(holder, "beta")).as("it has left the release").containsExactly("beta");
 
             http.delete(CONFIGS, "group", group, "dataId", "beta", "beta", true).ok();
 
@@ -184,27 +187,41 @@ class LostEntriesTest {
 
     @Test
     @Tag("slow")
-    void aProblemNamesTheEntriesWhileListenersHaveThem() {
+    void theProblemOutlastsListenersAndRestartsUntilOneCommandAcceptsTheLoss() {
         try (TestServer server = TestServer.start()) {
             Shell operator = new Shell(Map.of(ServerOptions.SERVER, server.address()));
             try (ConfigClient holder = ConfigClient.on(server, group)) {
-                holder.listen(MD5, "connected");
+                holder.listen(MD5, "connected", "published");
                 holder.listen("", "never-there");
                 poll(server.http().header("Long-Pulling-Timeout-No-Hangup", "true"), "polled")
                         .join()
                         .ok();
-
                 Await.until(
-                        "both are named",
+                        "all are named",
                         Duration.ofSeconds(30),
-                        () -> lost(server).size() == 2);
-                assertThat(operator.run("status").is(1).out())
-                        .contains("connected", "polled", "Restore a backup", "config delete")
-                        .contains(group + " of the namespace public")
-                        .doesNotContain("never-there");
-                operator.ok("config put", group + "/polled", "--text", "limit=6");
+                        () -> lost(server).size() == 3);
             }
+            operator.ok("config put", group + "/published", "--text", "limit=6");
+            server.stop();
+            server.restart();
 
+            Await.until(
+                    "two are named", Duration.ofSeconds(30), () -> lost(server).size() == 2);
+            assertThat(operator.run("status").is(1).out())
+                    .contains("connected", "polled", "Restore a backup", "config delete")
+                    .contains(group + " of the namespace public")
+                    .doesNotContain("never-there");
+            assertThat(operator.run("config lost").is(1).out()).contains("connected", "polled", "nothing");
+            try (ConfigClient holder = ConfigClient.on(server, group)) {
+                assertThat(stale(holder, "connected")).isEmpty();
+
+                assertThat(operator.ok("config lost", "--accept")).contains("2 entries");
+
+                assertThat(holder.awaitChange().text("dataId")).isEqualTo("connected");
+                assertThat(holder.query("connected").errorCode()).isEqualTo(ABSENT);
+                assertThat(stale(holder, "connected", "late")).containsExactly("connected", "late");
+            }
+            operator.ok("config lost");
             Await.until(
                     "none is left", Duration.ofSeconds(30), () -> lost(server).isEmpty());
         }
@@ -233,26 +250,37 @@ class LostEntriesTest {
         }
     }
 
-    /** An entry that the backup knows as deleted may have come back after it. */
     @Test
     @Tag("slow")
-    void anOlderBackupTakesNoEntryAway() {
+    void aRestoreTakesNoLaterEditBackAndBringsNoDeletedEntry() {
         byte[] backup;
-        try (TestServer before = TestServer.start()) {
-            before.http()
-                    .post(CONFIGS, "group", group, "dataId", "again", "content", "limit=5")
-                    .ok();
-            before.http().delete(CONFIGS, "group", group, "dataId", "again").ok();
+        try (TestServer before = TestServer.start();
+                ConfigClient writer = ConfigClient.on(before, group)) {
+            writer.publish("deleted", "limit=5");
+            writer.ask("ConfigRemoveRequest", "deleted");
+            writer.publish("edited", "limit=4");
+            writer.publish("same", "limit=5");
             backup = before.http().get("/v3/admin/core/ops/backup").expect(200).bytes();
         }
         try (TestServer server = TestServer.start();
                 ConfigClient holder = ConfigClient.on(server, group)) {
+            Shell operator = new Shell(Map.of(ServerOptions.SERVER, server.address()));
+            assertThat(stale(holder, "same")).isEmpty();
             server.http()
                     .body("application/octet-stream", backup)
                     .post("/v3/admin/core/ops/restore")
                     .ok();
 
-            assertThat(stale(holder, "again", "later")).isEmpty();
+            assertThat(stale(holder, "deleted", "edited", "later", "same")).containsExactly("deleted");
+            assertThat(holder.query("edited").text("content")).isEqualTo("limit=4");
+            assertThat(operator.run("config lost").is(1).out())
+                    .containsPattern("edited +the backup's content")
+                    .containsPattern("later +nothing")
+                    .doesNotContain("same");
+
+            holder.publish("edited", "limit=4");
+
+            assertThat(stale(holder, "edited", "later")).containsExactly("edited");
         }
     }
 

@@ -9,16 +9,20 @@ public record ConfigChange(ConfigTexts before, ConfigTexts after) {
         return after.key();
     }
 
-    /** Returns whether a client may get another text now. The deletion of a lost entry takes theirs. */
+    /** Returns whether a client may get another text now. The repair of a lost entry takes theirs. */
     public boolean textChanged() {
         return after.isAbsent()
+                || before.loss() != null
                 || !md5(before.plain()).equals(md5(after.plain()))
                 || !before.gray().all().equals(after.gray().all());
     }
 
     /** Returns whether a client gets another text now. {@code md5} is that of its copy; empty if it has none. */
     public boolean reaches(GrayClient client, String md5) {
-        return !before.md5(client).equals(after.md5(client)) || after.isAbsent() && !md5.isEmpty();
+        return !after.spares(client, md5)
+                && (!before.md5(client).equals(after.md5(client))
+                        || before.spares(client, md5)
+                        || after.isAbsent() && !md5.isEmpty());
     }
 
     private static String md5(@Nullable ConfigEntry entry) {

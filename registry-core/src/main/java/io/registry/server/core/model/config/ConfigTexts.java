@@ -7,8 +7,9 @@ import org.jspecify.annotations.Nullable;
  * two of them disagreed, a client would read the entry without end.
  *
  * @param plain what clients outside the gray releases get; null if there is none
+ * @param loss null unless the entry is lost
  */
-public record ConfigTexts(ConfigKey key, @Nullable ConfigEntry plain, GrayReleases gray) {
+public record ConfigTexts(ConfigKey key, @Nullable ConfigEntry plain, GrayReleases gray, Losses.@Nullable Mark loss) {
 
     /**
      * What one client gets.
@@ -46,11 +47,27 @@ public record ConfigTexts(ConfigKey key, @Nullable ConfigEntry plain, GrayReleas
         return served == null ? "" : served.entry().md5();
     }
 
+    /** Returns whether the entry or one of its gray releases has the content with this MD5. */
+    public boolean has(String md5) {
+        return plain != null && plain.md5().equals(md5) || gray.hasText(md5);
+    }
+
+    /** Returns whether the entry is lost, and a listener keeps its content. A gray release from after the loss does reach it. */
+    public boolean spares(GrayClient client, String md5) {
+        if (loss == null || md5.isEmpty()) {
+            return false;
+        }
+        Served served = pick(client);
+        return served == null
+                || loss.md5s().contains(md5)
+                        && (served.rule() == null || served.entry().changedMillis() < loss.atMillis());
+    }
+
     /** Returns the texts as they would be with another rule. A new release has an empty text. */
     public ConfigTexts planning(GrayRule rule) {
         GrayRelease present = gray.named(rule.name());
         ConfigEntry entry = present == null ? new ConfigEntry("", "", "", "", "", 0, 0, 0) : present.entry();
-        return new ConfigTexts(key, plain, gray.with(new GrayRelease(rule, entry)));
+        return new ConfigTexts(key, plain, gray.with(new GrayRelease(rule, entry)), loss);
     }
 
     /** Returns whether no client gets a text. */

@@ -6,11 +6,8 @@ import java.nio.charset.StandardCharsets;
 import org.pcollections.TreePMap;
 
 /**
- * Tombstones of the entries that were deleted last, as an immutable value. They tell an entry that was deleted from one that
- * was lost with a disk, or that an import has yet to bring.
- *
- * <p>The history cannot tell that: it can be switched off, evicted and purged, and a backup brings the deletions of
- * another cluster. A tombstone is a digest of the key, so all have one size and none reveals a name.
+ * Tombstones of the entries that were deleted last, as an immutable value. With them, 2.0.0 tells a deleted entry from a lost one.
+ * They are kept for its members, and until the first {@linkplain Losses recovery} has ended. This goes in 2.2.0.
  *
  * <p>A tombstone with an MD5 stands for that one text, and one with an empty MD5 for all texts of its entry.
  *
@@ -26,6 +23,10 @@ public record Deletions(TreePMap<Long, Long> digests, TreePMap<Long, Long> numbe
 
     public boolean contains(ConfigKey key, String md5) {
         return numbers.containsKey(digest(key, md5));
+    }
+
+    public boolean explain(ConfigKey key, String md5) {
+        return !numbers.isEmpty() && (contains(key, "") || contains(key, md5));
     }
 
     /** Makes this the latest deletion, and forgets the oldest if there are too many. */
