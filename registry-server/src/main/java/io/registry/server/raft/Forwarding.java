@@ -77,6 +77,10 @@ final class Forwarding {
             state.compareAndSet(State.OFFERED, State.WAITING);
         }
 
+        boolean isOffered() {
+            return state.get() == State.OFFERED;
+        }
+
         /** {@code slowDisk} is empty unless a disk is the cause. */
         void expire(String slowDisk) {
             boolean offered = state.getAndSet(State.EXPIRED) == State.OFFERED;
@@ -105,9 +109,23 @@ final class Forwarding {
 
     CompletableFuture<CommandResult> propose(byte[] entry) {
         Proposal proposal = new Proposal(entry);
-        var timer = loop.after(TIMEOUT, () -> proposal.expire(group.slowDisk(log.member())));
+        Runnable expiry = () -> proposal.expire(group.slowDisk(log.member()));
+        int extra = extraMillis(List.of(entry));
+        var timer = loop.after(TIMEOUT, () -> {
+            if (extra > 0 && proposal.isOffered()) {
+                var last = loop.after(Duration.ofMillis(extra), expiry);
+                var unused = proposal.answer.whenComplete((done, failure) -> last.cancel());
+            } else {
+                expiry.run();
+            }
+        });
         submitLocally(proposal);
         return proposal.answer.whenComplete((done, failure) -> timer.cancel());
+    }
+
+    /** Entries on their way get a second more for each whole megabyte, which members must send, store and apply. */
+    static int extraMillis(List<byte[]> entries) {
+        return 1_000 * (entries.stream().mapToInt(entry -> entry.length).sum() >> 20);
     }
 
     private void submitLocally(Proposal proposal) {
@@ -222,7 +240,9 @@ final class Forwarding {
                 batch.forEach(this::retryLater);
                 return;
             }
-            outcomes = group.propose(leader, () -> {
+            int extra =
+                    extraMillis(batch.stream().map(proposal -> proposal.entry).toList());
+            outcomes = group.propose(leader, extra, () -> {
                 batch.removeIf(proposal -> !proposal.offer());
                 return batch.stream().map(proposal -> proposal.entry).toList();
             });

@@ -349,10 +349,12 @@ final class Group implements Closeable {
     }
 
     /** Calls {@code entries} only once the leader is reached. */
-    List<Outcome> propose(String leader, Supplier<List<byte[]>> entries) throws IOException {
+    List<Outcome> propose(String leader, int extraMillis, Supplier<List<byte[]>> entries) throws IOException {
         return RaftPortMessages.outcomes(clients.to(leader)
                 .callOnce(
-                        RaftPortMessages.PROPOSE, () -> RaftPortMessages.encodeEntries(entries.get()), PROPOSE_MILLIS));
+                        RaftPortMessages.PROPOSE,
+                        () -> RaftPortMessages.encodeEntries(entries.get()),
+                        PROPOSE_MILLIS + extraMillis));
     }
 
     /** Sends a membership change to the leader. */

@@ -163,7 +163,7 @@ final class GroupRequestHandler implements RaftPortServer.Handler {
                 replies.add(CompletableFuture.failedFuture(e));
             }
         }
-        Timestamp deadline = Timestamp.currentTime().addTimeMs(PROPOSE_MILLIS);
+        Timestamp deadline = Timestamp.currentTime().addTimeMs((long) PROPOSE_MILLIS + Forwarding.extraMillis(entries));
         List<Outcome> outcomes = new ArrayList<>();
         for (CompletableFuture<RaftClientReply> reply : replies) {
             outcomes.add(outcome(reply, deadline));

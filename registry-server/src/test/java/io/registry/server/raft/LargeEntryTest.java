@@ -7,6 +7,7 @@ import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.Precondition;
 import io.registry.server.core.model.config.WriteContext;
+import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.ConfigCommand;
 import io.registry.server.raft.GroupFixture.Node;
 import io.registry.server.testkit.Await;
@@ -23,6 +24,25 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("raft")
 @Tag("slow")
 class LargeEntryTest {
+
+    @Test
+    void aLargeChangeThroughAFollowerMayTakeLongerThanASmallOne(@TempDir Path directory) throws IOException {
+        ConfigEdit edit = new ConfigEdit("x".repeat(6 << 20), "md5", null, "", null, "", null, null);
+        var command = new ConfigCommand.PublishConfig(
+                new ConfigKey("", "g", "large"), edit, Precondition.ANY, new WriteContext("", "", 1, 1, 30, 0));
+        try (GroupFixture group = new GroupFixture(directory, 3, 0)) {
+            List<Node> nodes = group.start();
+            Node follower = nodes.stream()
+                    .filter(node -> !node.log().leads())
+                    .findFirst()
+                    .orElseThrow();
+            // The two hops take 3 s.
+            nodes.forEach(node -> node.proxy.throttle(4 << 20));
+
+            assertThat(follower.log().propose(command).toCompletableFuture().join())
+                    .isEqualTo(CommandResult.DONE);
+        }
+    }
 
     @Test
     void theLongestTextIsForwardedReplicatedAndReadAgainOverSlowLinks(@TempDir Path directory) throws IOException {
