@@ -1,12 +1,15 @@
 package io.registry.server.core.config;
 
+import com.google.common.base.Utf8;
 import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigVersion;
 import io.registry.server.core.model.config.Precondition;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +41,40 @@ public record ChangeSet(List<Item> items, String message) {
                         "each once, and all in one namespace");
             }
         }
+    }
+
+    /** Divides items, in their order, into the fewest sets that keep the limits. */
+    static List<List<Item>> divide(List<Item> items) {
+        List<List<Item>> sets = new ArrayList<>();
+        List<Item> last = new ArrayList<>();
+        long bytes = 0;
+        for (Item item : items) {
+            long more = bytes(item);
+            if (last.isEmpty()
+                    || last.size() == ENTRIES_MAX
+                    || bytes + more > BYTES_MAX
+                    || !last.get(0).key().namespace().equals(item.key().namespace())) {
+                last = new ArrayList<>();
+                sets.add(last);
+                bytes = 0;
+            }
+            last.add(item);
+            bytes += more;
+        }
+        return sets;
+    }
+
+    /** The labels count too, so that a set always fits into the log. Encryption pads a content and doubles it. */
+    private static long bytes(Item item) {
+        Draft draft = item.draft();
+        if (draft == null) {
+            return 0;
+        }
+        long content = Utf8.encodedLength(Objects.requireNonNull(draft.text()));
+        boolean encrypts = item.key().dataId().startsWith("cipher-")
+                && draft.encryptedDataKey().isEmpty();
+        return (encrypts ? 2 * content + 64 : content)
+                + 3L * (draft.encryptedDataKey() + draft.description() + draft.tags()).length();
     }
 
     /**

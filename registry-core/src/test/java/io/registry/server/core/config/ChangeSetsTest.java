@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.registry.server.core.FakeLog;
+import io.registry.server.core.config.BulkChange.Policy;
 import io.registry.server.core.config.ChangeSet.Action;
 import io.registry.server.core.config.ChangeSet.Item;
 import io.registry.server.core.config.ChangeSet.Outcome;
@@ -32,17 +33,21 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Change sets on a log whose commits the test orders. {@code -Dsim.first} and {@code -Dsim.count} choose the seeds. */
@@ -235,6 +240,77 @@ class ChangeSetsTest {
                         .toList()))
                 .hasMessageContaining("texts of 6000000 bytes (expected: at most 5242880");
         assertThat(proposals).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"OVERWRITE, 2, 0, 0, mine, mine", "SKIP, 1, 0, 1, theirs, mine", "ABORT, 0, 1, 1, theirs,"})
+    void anImportPlansAgainAfterAConflict(
+            Policy policy, int stored, int failed, int skipped, String a, @Nullable String b) {
+        BulkChange change = bulk(set -> {
+            if (set == 1) {
+                write(Item.put(A, Precondition.ABSENT, draft("theirs")));
+            }
+        });
+
+        var result = change.store(drafts(List.of(A, B), "mine"), policy, null);
+
+        assertThat(List.of(
+                        result.stored(),
+                        result.failed().size(),
+                        result.skipped().size()))
+                .containsExactly(stored, failed, skipped);
+        assertThat(text(A)).isEqualTo(a);
+        assertThat(text(B)).isEqualTo(b);
+    }
+
+    @Test
+    void anImportGivesUpOnAnEntryThatKeepsChangingAndSaysHowFarItGot() {
+        BulkChange change = bulk(set -> write(Item.put(KEYS.get(5), Precondition.ANY, draft("v" + set))));
+
+        assertThatThrownBy(() -> change.store(drafts(KEYS, "x".repeat(1 << 20)), Policy.OVERWRITE, null))
+                .hasMessageContainingAll(
+                        "at least 4 of 6 entries written", KEYS.get(5).toString());
+        assertThat(text(KEYS.get(4))).isNull();
+    }
+
+    @Test
+    void aRemovalTakesOneSetForEachNamespaceAndOutlastsAConflict() {
+        ConfigKey other = new ConfigKey("other", "G", "e0");
+        write(Item.put(A, Precondition.ANY, draft("a")), Item.put(B, Precondition.ANY, draft("b")));
+        write(Item.put(other, Precondition.ANY, draft("c")));
+
+        bulk(set -> {
+                    if (set == 1) {
+                        write(Item.put(other, Precondition.ANY, draft("edited")));
+                    }
+                })
+                .remove(List.of(A, other, B), "tidy");
+
+        assertThat(store.state().configuration()).isEmpty();
+        assertThat(List.of(A, B, other))
+                .map(key -> Objects.requireNonNull(
+                                configuration.history().versions(key).get(0).changeSet())
+                        .entries())
+                .containsExactly(2, 2, 1);
+    }
+
+    /** {@code meanwhile} runs between the check and the write of each set, with its number. */
+    private BulkChange bulk(IntConsumer meanwhile) {
+        AtomicInteger count = new AtomicInteger();
+        return new BulkChange(configuration, ALICE, set -> {
+            ChangeSets.Checked checked = sets.check(ALICE, set);
+            if (checked.result().isRefused()) {
+                return checked.result();
+            }
+            meanwhile.accept(count.incrementAndGet());
+            return committed(sets.apply(checked));
+        });
+    }
+
+    private static Map<ConfigKey, Draft> drafts(List<ConfigKey> keys, String text) {
+        Map<ConfigKey, Draft> drafts = new LinkedHashMap<>();
+        keys.forEach(key -> drafts.put(key, draft(text)));
+        return drafts;
     }
 
     private ConfigOperator operator(PersistentLog through, int entriesMax) {

@@ -6,13 +6,10 @@ import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.Resource;
 import io.registry.server.auth.Rule;
 import io.registry.server.codec.UntrustedText;
-import io.registry.server.core.config.ConfigNames;
+import io.registry.server.core.config.Clone;
 import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.core.config.Draft;
-import io.registry.server.core.model.Fault;
-import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
-import io.registry.server.core.model.config.Precondition;
 import io.registry.server.http.AccessGuard;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Param;
@@ -22,7 +19,6 @@ import io.registry.server.http.RejectedRequest;
 import io.registry.server.http.ResultBody;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -37,7 +33,7 @@ import tools.jackson.databind.annotation.JsonDeserialize;
 
 /**
  * Clones and removes entries by their ids. Ids cross namespaces, so the routes admit any client, and each entry is
- * authorized here. Every check comes before the first write, but only a clone with a token is a change set.
+ * authorized here. Every check comes before the first write.
  *
  * <p><b>Threading</b>: blocks a Tomcat thread until the Raft log commits.
  */
@@ -68,9 +64,6 @@ final class ConfigBatches {
     /** The namespace that a clone names as its source, or the empty text. */
     static final ParamGroup<String> SOURCE_NAMESPACE =
             ParamGroup.of(params -> Objects.requireNonNullElse(params.get(SOURCE), ""), SOURCE);
-
-    /** Concurrent removals share a flush of the log. */
-    private static final int PENDING_MAX = 64;
 
     /** An entry to clone, in v1 and the console API. Without a name, the copy has that of the original. */
     record Copy(
@@ -133,36 +126,11 @@ final class ConfigBatches {
                 configuration.keysOf(copies.stream().map(Copy::cfgId).collect(Collectors.toSet()));
         authorizeUnnamed(policy, call, Rule.INSPECT, sources.values());
         checkSource(source(call), sources.values());
-        Map<ConfigKey, Draft> drafts = new LinkedHashMap<>();
-        // One state, so that a clone has no half of a change set.
-        Map<ConfigKey, ConfigEntry> all = configuration.all();
-        long chars = 0;
-        for (Copy copy : copies) {
-            ConfigKey source = sources.get(copy.cfgId());
-            ConfigEntry entry = source == null ? null : all.get(source);
-            if (source == null || entry == null) {
-                throw Fault.NO_ENTRY.error(
-                        ErrorCode.NOT_FOUND,
-                        "id: " + copy.cfgId() + " (expected: that of an entry, from a current list)");
-            }
-            chars += entry.content().length();
-            if (chars > ConfigArchive.BYTES_MAX) {
-                // Each draft holds a copy of its text, so the rest are only counted for the refusal.
-                continue;
-            }
-            ConfigKey target = ConfigNames.key(
-                    namespace, orElse(copy.group(), source.group()), orElse(copy.dataId(), source.dataId()));
-            if (drafts.put(target, configuration.encryption().copy(source, entry, target)) != null) {
-                throw Params.refusal("body", target + " twice", "a name of its own for each copy");
-            }
-        }
+        List<Clone> clones = copies.stream()
+                .map(copy -> new Clone(copy.cfgId(), copy.group(), copy.dataId()))
+                .toList();
+        Map<ConfigKey, Draft> drafts = Clone.drafts(configuration, clones, sources, namespace, ConfigArchive.BYTES_MAX);
         authorize(policy, call, Rule.OPERATE, drafts.keySet());
-        if (chars > ConfigArchive.BYTES_MAX) {
-            throw Fault.TOO_MUCH_AT_ONCE.on(Params.refusal(
-                    "body",
-                    "texts of " + chars + " characters",
-                    "at most " + ConfigArchive.BYTES_MAX + "; clone fewer"));
-        }
         drafts.forEach(configuration.checks()::check);
         return drafts;
     }
@@ -190,10 +158,6 @@ final class ConfigBatches {
                 parameter, key.toString(), "entries of the namespace " + UntrustedText.sanitize(namespace));
     }
 
-    private static String orElse(@Nullable String name, String original) {
-        return name == null || name.isBlank() ? original : name.strip();
-    }
-
     /** An id that no entry has counts as removed, so that the call can be repeated. */
     void remove(HttpCall call) {
         Params params = call.params();
@@ -214,21 +178,10 @@ final class ConfigBatches {
                 throw outside("ids", key, namespace);
             }
         }
-        for (int done = 0; done < keys.size(); done += PENDING_MAX) {
-            try {
-                keys.subList(done, Math.min(keys.size(), done + PENDING_MAX)).stream()
-                        .map(key -> calls.audited(
-                                call, key, configuration.remove(call.origin(), key, Precondition.ANY, message)))
-                        .toList()
-                        .forEach(call::await);
-            } catch (RegistryException e) {
-                throw Fault.STOPPED.after(
-                        e,
-                        "removal stopped with at least " + done + " of " + keys.size() + " entries removed; repeat it: "
-                                + e.getMessage(),
-                        done,
-                        keys.size());
-            }
+        try {
+            ConfigImport.bulk(calls, policy, call).remove(keys, message);
+        } catch (RegistryException e) {
+            throw new RejectedRequest(RollbackRoutes.conflictOrThrow(e));
         }
     }
 

@@ -2,6 +2,7 @@ package io.registry.server.api.config;
 
 import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.config.ConfigOperator;
+import io.registry.server.core.config.ImportPlan;
 import io.registry.server.core.event.Origin;
 import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
@@ -54,7 +55,7 @@ record ImportPreview(
         List<Changed> changed = new ArrayList<>();
         List<Name> equal = new ArrayList<>();
         int room = SHOWN_CHARS_MAX;
-        ImportPlan plan = ImportPlan.of(archive, configuration, origin);
+        ImportPlan plan = ImportPlan.of(archive.entries(), configuration, origin);
         for (ImportPlan.Step step : plan.steps()) {
             ConfigKey key = step.key();
             ConfigEntry before = step.before();

@@ -5,6 +5,7 @@ import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.Rule;
 import io.registry.server.core.config.ConfigNames;
 import io.registry.server.core.config.ConfigOperator;
+import io.registry.server.core.config.EntryDifferences;
 import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.query.Page;

@@ -12,11 +12,16 @@ import io.registry.server.testkit.Http.Response;
 import io.registry.server.testkit.SharedServer;
 import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -153,6 +158,52 @@ class ChangeSetTest {
                 .allSatisfy(
                         (answer, text) -> assertThat(answer.expect(400).body()).contains(text));
         assertThat(read(ENTRY, "a").statusCode()).isEqualTo(404);
+    }
+
+    @Test
+    void anImportACloneAndARemovalOfManyAreChangeSets() throws IOException {
+        ByteArrayOutputStream archive = new ByteArrayOutputStream();
+        try (ZipOutputStream zip = new ZipOutputStream(archive)) {
+            for (int i = 0; i < ChangeSet.ENTRIES_MAX + 2; i++) {
+                zip.putNextEntry(new ZipEntry("G/e" + (10_000 + i)));
+                zip.write('x');
+            }
+        }
+        for (int repetition = 0; repetition < 2; repetition++) {
+            assertThat(http.body("application/zip", archive.toByteArray())
+                            .post(ENTRY + "/import?policy=OVERWRITE&namespaceId=" + namespace)
+                            .data())
+                    .hasToString("{\"succCount\":2502,\"skipCount\":0}");
+        }
+        assertThat(List.of("e10000", "e12501")).map(this::sizesOfSets).containsExactly(List.of(2_500), List.of(2));
+
+        List<String> ids = Stream.of("e10000", "e10001")
+                .map(name -> read(ENTRY, name).data().path("id").asString())
+                .toList();
+        http.json("[{\"configId\":" + ids.get(0) + ",\"targetDataId\":\"a\"},{\"configId\":" + ids.get(1)
+                        + ",\"targetDataId\":\"b\"}]")
+                .post(ENTRY + "/clone?namespaceId=" + namespace)
+                .ok();
+        assertThat(sizesOfSets("a")).containsExactly(2);
+
+        http.delete(ENTRY + "/batch?ids=" + String.join(",", ids)).ok();
+        assertThat(sizesOfSets("e10000")).containsExactly(2, 2_500);
+        String removal = read("/v3/admin/cs/history/list", "e10000")
+                .data()
+                .at("/pageItems/0/changeSetId")
+                .asString();
+        http.post("/v3/admin/cs/history/undo?namespaceId=" + namespace + "&id=" + removal)
+                .ok();
+        assertThat(read(ENTRY, "e10001").data().path("content").asString()).isEqualTo("x");
+    }
+
+    private List<Integer> sizesOfSets(String dataId) {
+        return read("/v3/admin/cs/history/list", dataId)
+                .data()
+                .path("pageItems")
+                .valueStream()
+                .map(version -> version.path("changeSetEntries").asInt(0))
+                .toList();
     }
 
     private Response send(String path, Object... entries) {

@@ -1,6 +1,5 @@
-package io.registry.server.api.config;
+package io.registry.server.core.config;
 
-import io.registry.server.core.config.Encryption;
 import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
 import java.util.List;
@@ -8,7 +7,7 @@ import java.util.Set;
 import java.util.function.Function;
 
 /** Tells in what two entries differ, apart from their times and ids. */
-final class EntryDifferences {
+public final class EntryDifferences {
 
     private record Field(String name, Function<ConfigEntry, Object> value) {}
 
@@ -22,8 +21,8 @@ final class EntryDifferences {
 
     private EntryDifferences() {}
 
-    /** Returns the names of the fields, as {@link EntryRow} has them. Texts that can be decrypted compare without their keys. */
-    static List<String> between(Encryption encryption, ConfigKey key, ConfigEntry one, ConfigEntry other) {
+    /** Returns the names of the fields, as the API has them. Texts that can be decrypted compare without their keys. */
+    public static List<String> between(Encryption encryption, ConfigKey key, ConfigEntry one, ConfigEntry other) {
         String plain = encryption.decrypt(key, one);
         String otherPlain = plain == null ? null : encryption.decrypt(key, other);
         Set<String> ignored = otherPlain == null
