@@ -1,6 +1,7 @@
 package io.registry.server.remote;
 
 import io.registry.api.model.ServiceKey;
+import io.registry.proto.json.Utf8Json;
 import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.GrayRule;
@@ -123,6 +124,19 @@ public record ConfigClient(RemoteServer server, int pageSize) {
                 .with("dataId", entry.key().dataId())
                 .with(server.speaksV3() ? "groupName" : "group", entry.key().group())
                 .with(server.speaksV3() ? "namespaceId" : "tenant", entry.tenant());
+    }
+
+    /** Returns a call that asks about many entries. */
+    public static Call naming(String path, String namespace, List<ConfigKey> keys) {
+        Utf8Json names = new Utf8Json().beginArray();
+        keys.forEach(key -> names.beginObject()
+                .field("groupName", key.group())
+                .field("dataId", key.dataId())
+                .endObject());
+        return Call.of("POST", V3 + path)
+                .with("namespaceId", namespace)
+                .withJson(names.endArray())
+                .asRead();
     }
 
     /** Returns the versions of an entry and of its gray releases, the newest first. */

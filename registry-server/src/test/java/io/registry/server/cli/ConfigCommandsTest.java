@@ -1099,10 +1099,35 @@ class ConfigCommandsTest {
                             "config put G/a --text=mine --server", dying.address() + "," + SERVER.address())
                     .is(code);
             assertThat(ended.out() + ended.err())
-                    .contains(code == 0 ? "updated G/a" : "whether this change came first");
+                    .contains(code == 0 ? "updated G/a" : "may have been made, which the history shows");
         }
         assertThat(shell.ok("config get G/a")).isEqualTo(last);
         assertThat(history("G/a")).hasSize(versions);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"POST", "DELETE"})
+    void aPutLeavesAnEntryThatHasChangedSinceItsRead(String method) throws IOException {
+        publish("a", "first");
+        try (Stub racing = new Stub(exchange -> {
+            if (exchange.getRequestMethod().equals("POST")) {
+                side.call(side.entry(method, shell.namespace(), "a").with("content", "theirs"));
+            }
+            Stub.forward(exchange, side, body -> body);
+        })) {
+            assertThat(shell.run("config put G/a --text=mine --server", racing.address())
+                            .is(2)
+                            .err())
+                    .contains("somebody else has changed it");
+        }
+        assertThat(side.text(shell.namespace(), "a")).isEqualTo(method.equals("POST") ? "theirs" : "");
+    }
+
+    @Test
+    void aPutTakesTheLongestMessage() {
+        shell.ok("config put G/a --text=mine -m", "\u8ba2".repeat(1_024));
+
+        assertThat(history("G/a")).hasSize(1);
     }
 
     @Test

@@ -50,7 +50,7 @@ public final class EditCommand extends EntryCommand {
         boolean written;
         try {
             Draft draft = edit(terminal, editor, file, key, before);
-            written = draft != null && store.put(draft, before);
+            written = draft != null && Commit.put(store, draft, before);
         } catch (IOException e) {
             throw new CommandFailure(CommandFailure.describe(e) + "; your text is in " + file);
         }

@@ -1,7 +1,6 @@
 package io.registry.server.cli.config;
 
 import io.registry.proto.codec.ConfigAnswers;
-import io.registry.proto.json.Utf8Json;
 import io.registry.server.cli.shell.CommandFailure;
 import io.registry.server.cli.shell.Progress;
 import io.registry.server.cli.shell.Terminal;
@@ -105,7 +104,7 @@ record EntryStore(ConfigClient client, Terminal terminal, String message) {
             for (int done = 0; done < keys.size(); ) {
                 progress.show(done + " of " + keys.size());
                 String namespace = keys.get(done).namespace();
-                Call call = naming(
+                Call call = ConfigClient.naming(
                         "/read", namespace, keys.subList(done, Math.min(keys.size(), done + EntryName.COUNT_MAX)));
                 JsonNode answer = retrying(() -> server().call(call));
                 answer.path("entries")
@@ -120,19 +119,6 @@ record EntryStore(ConfigClient client, Terminal terminal, String message) {
         return entries;
     }
 
-    /** Returns a call that asks about many entries. */
-    static Call naming(String path, String namespace, List<ConfigKey> keys) {
-        Utf8Json names = new Utf8Json().beginArray();
-        keys.forEach(key -> names.beginObject()
-                .field("groupName", key.group())
-                .field("dataId", key.dataId())
-                .endObject());
-        return Call.of("POST", ConfigClient.V3 + path)
-                .with("namespaceId", namespace)
-                .withJson(names.endArray())
-                .asRead();
-    }
-
     /** Returns the version that the latest change of the base text has left, if the history has it. */
     Optional<Entry> latestChange(ConfigKey key) throws RemoteException, InterruptedException {
         return retrying(() -> client.versions(client.place(key))).stream()
@@ -141,16 +127,6 @@ record EntryStore(ConfigClient client, Terminal terminal, String message) {
     }
 
     /** Returns whether it was written, and not found to be so already. The other writes do the same. */
-    boolean put(Draft draft, @Nullable Entry before) throws IOException, InterruptedException {
-        // An absent entry passes any condition, so only a read shows a deletion since the comparison.
-        if (before != null && read(draft.key()) == null) {
-            throw new CommandFailure("somebody else has deleted it meanwhile, and it was left so");
-        }
-        Call call = client.publication(
-                client.place(draft.key()), draft.params(before), before == null ? null : before.md5());
-        return write(draft.key(), "", before, call, Heal.RETRYING, draft::matches);
-    }
-
     boolean delete(ConfigKey key, Entry before, boolean heals) throws IOException, InterruptedException {
         Call call = client.removal(client.place(key), before.md5());
         return write(key, "", before, call, heals ? Heal.ALWAYS : null, Objects::isNull);

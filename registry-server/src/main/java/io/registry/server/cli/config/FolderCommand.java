@@ -129,7 +129,7 @@ public abstract class FolderCommand extends ConfigCommand {
         public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
             EntryStore store = storeToChange(terminal, "");
             Plan plan = plan(terminal, store, true);
-            new Commit(store, plan).check(true);
+            new Commit(store, plan.namespace, plan.errors).check(plan.validSteps(), true);
             for (Step step : plan.validSteps()) {
                 String difference = difference(step);
                 if (format.isJson()) {
@@ -215,14 +215,14 @@ public abstract class FolderCommand extends ConfigCommand {
             describeDrift(plan, terminal::note);
             result.putArray("changeSets");
             try {
-                Commit commit = new Commit(store, plan);
-                List<List<Step>> sets = commit.sets();
+                Commit commit = new Commit(store, plan.namespace, plan.errors);
+                List<List<Step>> sets = commit.sets(plan.steps);
                 List<Step> toConfirm = plan.steps.stream()
                         .filter(step -> step.after() == null && !confirmed)
                         .toList();
                 // The server checks a lone set as it writes it.
                 if (sets.size() > 1 || !toConfirm.isEmpty() || !plan.errors.isEmpty()) {
-                    commit.check(false);
+                    commit.check(plan.validSteps(), false);
                 }
                 plan.requireNoErrors(terminal, NOTHING);
                 if (sets.size() > 1) {
@@ -233,7 +233,7 @@ public abstract class FolderCommand extends ConfigCommand {
                 if (wait.isOn()) {
                     wait.expect(watched(store, plan));
                 }
-                write(terminal, commit, sets);
+                write(terminal, plan, commit, sets);
                 return wait.await(terminal, true, result);
             } catch (IOException e) {
                 result.put("error", CommandFailure.describe(e));
@@ -287,9 +287,8 @@ public abstract class FolderCommand extends ConfigCommand {
         }
 
         /** Prints the changes of each set once it is acknowledged, and begins none after an error. */
-        private void write(Terminal terminal, Commit commit, List<List<Step>> sets)
+        private void write(Terminal terminal, Plan plan, Commit commit, List<List<Step>> sets)
                 throws IOException, InterruptedException {
-            Plan plan = commit.plan();
             List<String> done = new ArrayList<>();
             List<String> ids = new ArrayList<>();
             try (Progress progress = new Progress(terminal, "writing")) {

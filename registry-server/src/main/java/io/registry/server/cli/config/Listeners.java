@@ -85,7 +85,7 @@ record Listeners(
         boolean others = failing;
         for (List<ConfigKey> some :
                 keys.isEmpty() && failing ? List.of(keys) : Lists.partition(keys, EntryName.COUNT_MAX)) {
-            Call call = EntryStore.naming("/listeners/batch", namespace, some).with("failing", others);
+            Call call = ConfigClient.naming("/listeners/batch", namespace, some).with("failing", others);
             others = false;
             JsonNode answer = EntryStore.retrying(() -> store.server().envelope(call));
             answer.path("data").forEach(data -> found.put(new Entry(data).key(namespace), parse(answer, data, "")));
