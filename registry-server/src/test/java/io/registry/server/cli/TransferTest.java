@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.assertj.core.api.Assertions.within;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
@@ -36,6 +37,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
@@ -551,6 +553,91 @@ class TransferTest {
         }
         assertThat(lost).map(name -> here.text(namespace, name)).containsOnly("first");
         assertThat(here.text(namespace, "edited")).isEqualTo("here");
+    }
+
+    @Test
+    void aSecondSiteGetsEachCommitAsOneChange() throws IOException {
+        assumeTrue(NACOS.isEmpty(), "Nacos has no change sets");
+        String namespace = there.newNamespace();
+        commit(namespace, Map.of("a", "1", "b", "1", "old", "1"));
+        AtomicBoolean racing = new AtomicBoolean();
+        try (Stub source = new Stub(exchange -> {
+            String uri = exchange.getRequestURI().toString();
+            if ((uri.contains("/config/read") || uri.contains("dataId=a")) && racing.getAndSet(false)) {
+                commit(namespace, Map.of("a", "4", "b", "4"));
+            }
+            Stub.forward(exchange, there, body -> body);
+        })) {
+            String options = "--follow --interval=1 --overwrite";
+            try (TransferRun run = importing(source.address(), here.address(), namespace, options)) {
+                run.awaitOutput("following changes");
+                commit(namespace, Map.of("a", "2", "new", "2", "old", ""));
+                run.awaitOutput("/G/old: deleted at the source, and so at the target");
+                assertChangedTogether(namespace, "a", "new", "old");
+
+                // The round lists only a change of a, and then reads it from a later commit.
+                racing.set(true);
+                commit(namespace, Map.of("a", "3"));
+                run.awaitOutput("/G/b: copied");
+                assertChangedTogether(namespace, "a", "b");
+            }
+            commit(namespace, Map.of("b", "5", "new", "5"));
+            try (TransferRun run = importing(source.address(), here.address(), namespace, options)) {
+                run.awaitOutput("following changes");
+                assertChangedTogether(namespace, "b", "new");
+            }
+        }
+        assertThat(List.of("a", "b", "new", "old"))
+                .map(name -> here.text(namespace, name))
+                .containsExactly("4", "5", "5", "");
+    }
+
+    @Test
+    void aRefusedEntryHoldsBackOnlyItsOwnCommit() {
+        assumeTrue(NACOS.isEmpty(), "Nacos has no change sets");
+        String namespace = there.newNamespace();
+        try (TestServer strict = TestServer.start("--registry.config.refuse-malformed=true");
+                TransferRun run = importing(there.address(), strict.address(), namespace, "--follow --interval=1")) {
+            Side target = Side.of(strict);
+            run.awaitOutput("following changes");
+            commit(namespace, Map.of("a.json", "[", "b", "1"));
+            there.publish(namespace, "c", "1");
+            run.awaitOutput("/G/c: copied");
+            assertThat(run.output()).contains("/G/a.json: failed", "/G/b: failed");
+            assertThat(target.text(namespace, "b")).isEmpty();
+
+            there.publish(namespace, "a.json", "[]");
+            run.awaitOutput("/G/b: copied");
+            assertThat(target.text(namespace, "a.json")).isEqualTo("[]");
+        }
+    }
+
+    /** Makes a change set at the other side. An empty content is a deletion. */
+    private void commit(String namespace, Map<String, String> contents) {
+        List<Map<String, Object>> entries = contents.entrySet().stream()
+                .map(each -> Map.<String, Object>of(
+                        "groupName",
+                        Side.GROUP,
+                        "dataId",
+                        each.getKey(),
+                        "expectedMd5",
+                        Json.text(there.detail(namespace, each.getKey()), "md5"),
+                        each.getValue().isEmpty() ? "delete" : "content",
+                        each.getValue().isEmpty() ? true : each.getValue()))
+                .toList();
+        there.call(Call.of("POST", "v3/admin/cs/config/changes")
+                .with("namespaceId", namespace)
+                .withJson(Map.of("entries", entries)));
+    }
+
+    private void assertChangedTogether(String namespace, String... names) {
+        assertThat(Stream.of(names)
+                        .map(name -> here.call(Call.get("v3/admin/cs/history/list")
+                                .with(here.entry("GET", namespace, name).params())))
+                        .map(page -> page.at("/pageItems/0/changeSetId").asString(""))
+                        .distinct())
+                .singleElement()
+                .isNotEqualTo("");
     }
 
     /** The source comes back from an older backup, so the target has the only copy of a later entry. */

@@ -55,6 +55,11 @@ record Entries(
         return new ConfigClient(Objects.requireNonNull(inventory.server()));
     }
 
+    /** Returns whether both sides have change sets, so that a round can keep them whole. */
+    boolean keepsSetsWhole() {
+        return inventory.product() == Product.REGISTRY && !target.isNacos();
+    }
+
     /** Returns why an entry is neither copied nor compared, on whichever side it is; otherwise the empty text. */
     private String whyLeftOut(Listed row) {
         if (inventory.product() != Product.NACOS_3 && target.server().product() != Product.NACOS_3) {

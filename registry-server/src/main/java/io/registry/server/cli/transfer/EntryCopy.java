@@ -74,9 +74,10 @@ record EntryCopy(Map<String, String> fields, Map<String, String> extras, String 
         RemoteServer server = side.server();
         Call call = side.about("GET", side.path(), entry);
         JsonNode detail = server.speaksV3() ? server.find(call) : server.call(call.with("show", "all"));
-        if (detail == null || detail.isMissingNode()) {
-            return null;
-        }
+        return detail == null || detail.isMissingNode() ? null : of(detail);
+    }
+
+    static EntryCopy of(JsonNode detail) throws RemoteException {
         String md5 = Json.text(detail, "md5");
         String actual = ConfigOperator.md5(Json.required(detail, "content"));
         return new EntryCopy(

@@ -6,6 +6,7 @@ import io.registry.server.remote.Entry;
 import io.registry.server.remote.RemoteException;
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -17,9 +18,11 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Copies the changes of the source's entries, and says once what it does about each.
+ * Copies the changes of the source's entries, and says once what it does about each. A round writes one
+ * {@link Batch} for each namespace.
  *
  * <p><b>Threading</b>: one thread.
  */
@@ -94,7 +97,7 @@ final class Follower {
             }
             succeeded("following");
         } catch (IOException e) {
-            failed("following", e);
+            failed("following", e.getMessage());
         }
         marks.save();
         List<String> before = notes;
@@ -111,7 +114,7 @@ final class Follower {
             if (e.isOutage()) {
                 throw e;
             }
-            failed(what, e);
+            failed(what, e.getMessage());
         }
     }
 
@@ -121,8 +124,8 @@ final class Follower {
         }
     }
 
-    private void failed(String what, IOException failure) {
-        String reason = String.valueOf(failure.getMessage());
+    private void failed(String what, @Nullable String cause) {
+        String reason = String.valueOf(cause);
         if (!reason.equals(failures.put(what, reason))) {
             log.accept(what + ": failed, and is tried again: " + reason);
         }
@@ -145,6 +148,10 @@ final class Follower {
         if (losing) {
             losses.put(namespace, new Loss(known.before(), gone));
         }
+        if (losing && entries.keepsSetsWhole()) {
+            // The other changes may belong to the same change set as a deletion.
+            return;
+        }
         boolean dropped = !losing && Entries.isSharpDrop(known.before(), theirs.keySet());
         seen.addAll(theirs.keySet());
         Set<ConfigKey> keys = new TreeSet<>(losing ? theirs.keySet() : seen);
@@ -154,28 +161,7 @@ final class Follower {
         String doubt = !dropped
                 ? ""
                 : theirs.isEmpty() ? "has no entry left there" : "dropped " + gone.size() + " entries there at once";
-        for (ConfigKey key : keys) {
-            Item item = EntryCopy.item(key);
-            Listed from = theirs.getOrDefault(key, entries.source().place(key));
-            Listed to = ours.getOrDefault(key, entries.target().place(key));
-            attempt(item.toString(), () -> {
-                String outline = EntryCopy.outline(from);
-                if (outline.equals(EntryCopy.outline(to)) && marks.of(item).startsWith(outline)) {
-                    handled.remove(key);
-                } else if (!outlines(from, to).equals(handled.get(key))) {
-                    handled.remove(key);
-                    String said = reconcile(item, from, to, doubt);
-                    if (!said.isEmpty()) {
-                        marks.save();
-                        log.accept(item + ": " + said);
-                    }
-                }
-                if (!theirs.containsKey(key)) {
-                    seen.remove(key);
-                    handled.remove(key);
-                }
-            });
-        }
+        new Round(namespace, theirs, ours, doubt).copy(keys);
         // While entries are vanishing, the source may be losing data that it will get back.
         if (!losing && !dropped) {
             entries.forgetAbsent(namespace, theirs.keySet(), ours.keySet());
@@ -238,27 +224,119 @@ final class Follower {
         return EntryCopy.outline(from) + " " + EntryCopy.outline(to);
     }
 
-    /**
-     * Reads both sides again, because a list may be incomplete or outdated. Returns what is to be said.
-     *
-     * @param doubt why the source may have lost its data, or empty
-     */
-    private String reconcile(Item item, Listed from, Listed to, String doubt)
-            throws RemoteException, InterruptedException {
-        EntryCopy wanted = EntryCopy.read(entries.source(), from);
-        if (wanted == null && from.present()) {
-            // The 404 may be a proxy's. The next list shows whether it was deleted.
-            throw RemoteException.unusable(Entries.NOT_RETURNED);
+    /** One round in one namespace. */
+    private final class Round {
+        private final String namespace;
+        private final Map<ConfigKey, Listed> theirs;
+        private final Map<ConfigKey, Listed> ours;
+        private final String doubt;
+        private final Batch batch = new Batch(entries.source(), entries.target(), this::ended);
+        private final List<String> lines = new ArrayList<>();
+
+        /** {@code doubt} is why the source may have lost its data, or empty. */
+        Round(String namespace, Map<ConfigKey, Listed> theirs, Map<ConfigKey, Listed> ours, String doubt) {
+            this.namespace = namespace;
+            this.theirs = theirs;
+            this.ours = ours;
+            this.doubt = doubt;
         }
-        EntryCopy present = EntryCopy.read(entries.target(), to);
-        Values theirs = EntryCopy.values(wanted);
-        Values ours = EntryCopy.values(present);
-        Change change = change(item, theirs, ours);
-        if (change == Change.NONE) {
-            marks.set(item, theirs);
-            return "";
+
+        void copy(Set<ConfigKey> keys) throws RemoteException, InterruptedException {
+            List<Listed> due = new ArrayList<>();
+            for (ConfigKey key : keys) {
+                Listed from = theirs.getOrDefault(key, entries.source().place(key));
+                String outline = EntryCopy.outline(from);
+                if (outline.equals(EntryCopy.outline(to(key)))
+                        && marks.of(EntryCopy.item(key)).startsWith(outline)) {
+                    handled.remove(key);
+                    settled(key, "");
+                } else if (outlines(from, to(key)).equals(handled.get(key))) {
+                    settled(key, "");
+                } else {
+                    handled.remove(key);
+                    due.add(from);
+                }
+            }
+            try {
+                for (int done = 0; done < due.size(); ) {
+                    done += entries.keepsSetsWhole()
+                            ? reconcileTogether(due.subList(done, due.size()))
+                            : reconcileAlone(due.get(done));
+                }
+                batch.send();
+            } finally {
+                if (!lines.isEmpty()) {
+                    marks.save();
+                    lines.forEach(log);
+                }
+            }
         }
-        if (wanted == null) {
+
+        private Listed to(ConfigKey key) {
+            return ours.getOrDefault(key, entries.target().place(key));
+        }
+
+        /** Returns how many it has dealt with. A failure holds back all. */
+        private int reconcileTogether(List<Listed> due) throws RemoteException, InterruptedException {
+            Snapshot snapshot = Snapshot.read(entries, due, theirs);
+            for (Listed from : due.subList(0, snapshot.count())) {
+                reconcile(from, snapshot.present().get(from.key()));
+            }
+            return snapshot.count();
+        }
+
+        private int reconcileAlone(Listed from) throws RemoteException, InterruptedException {
+            try {
+                reconcile(from, EntryCopy.read(entries.source(), from));
+            } catch (RemoteException e) {
+                if (e.isOutage()) {
+                    throw e;
+                }
+                failed(EntryCopy.item(from.key()).toString(), e.getMessage());
+            }
+            return 1;
+        }
+
+        /** Goes by what both sides return, because a list may be incomplete or outdated. */
+        private void reconcile(Listed from, @Nullable EntryCopy wanted) throws RemoteException, InterruptedException {
+            if (wanted == null && from.present()) {
+                // The 404 may be a proxy's. The next list shows whether it was deleted.
+                throw RemoteException.unusable(Entries.NOT_RETURNED);
+            }
+            ConfigKey key = from.key();
+            Item item = EntryCopy.item(key);
+            EntryCopy present = EntryCopy.read(entries.target(), to(key));
+            Values source = EntryCopy.values(wanted);
+            Values target = EntryCopy.values(present);
+            Change change = change(item, source, target);
+            if (change == Change.NONE) {
+                marks.set(item, source);
+                settled(key, "");
+            } else if (wanted == null) {
+                String stays = whyItStays(from, change);
+                if (stays.isEmpty()) {
+                    batch.add(new Batch.Write(to(key), present, null, "deleted at the source, and so at the target"));
+                } else {
+                    settled(key, stays);
+                }
+            } else if (change.isCopied(item, options, target.isNewerThan(source))) {
+                String said = change == Change.NEW || change == Change.AT_SOURCE
+                        ? "copied"
+                        : change.text + "; the target's is replaced";
+                batch.add(new Batch.Write(to(key), present, wanted, said));
+            } else {
+                handled.put(key, outlines(from, to(key)));
+                settled(
+                        key,
+                        change == Change.AT_TARGET || present == null
+                                ? change.text + "; it stays so, and the sides differ"
+                                : change.text + "; the target's stays, since "
+                                        + (options.overwrite() ? "it is newer" : "only --overwrite replaces it"));
+            }
+        }
+
+        /** Returns the empty text if the copy of an absent entry is to be deleted. */
+        private String whyItStays(Listed absent, Change change) throws RemoteException, InterruptedException {
             String stays = "deleted at the source; it stays at the target, ";
             if (!options.overwrite()) {
                 return stays + "since only --overwrite deletes";
@@ -269,26 +347,32 @@ final class Follower {
             if (!doubt.isEmpty()) {
                 return stays + "since the source " + doubt + " and may have lost its data";
             }
-            if (isLost(from)) {
-                return "absent at the source; it stays at the target, since the source has no record of a deletion"
-                        + " and may have lost it";
+            return isLost(absent)
+                    ? "absent at the source; it stays at the target, since the source has no record of a deletion"
+                            + " and may have lost it"
+                    : "";
+        }
+
+        private void ended(Batch.Write write, @Nullable String refusal) {
+            ConfigKey key = write.place().key();
+            if (refusal == null) {
+                marks.set(EntryCopy.item(key), EntryCopy.values(write.wanted()));
+                settled(key, write.said());
+            } else {
+                failed(EntryCopy.item(key).toString(), refusal);
             }
-            String md5 = Objects.requireNonNull(present).md5();
-            entries.target().server().call(entries.target().removal(to, md5));
-            marks.set(item, Values.ABSENT);
-            return "deleted at the source, and so at the target";
         }
-        if (change.isCopied(item, options, ours.isNewerThan(theirs))) {
-            wanted.write(entries.target(), to, present);
-            marks.set(item, theirs);
-            return change == Change.NEW || change == Change.AT_SOURCE
-                    ? "copied"
-                    : change.text + "; the target's is replaced";
+
+        private void settled(ConfigKey key, String said) {
+            String item = EntryCopy.item(key).toString();
+            succeeded(item);
+            if (!said.isEmpty()) {
+                lines.add(item + ": " + said);
+            }
+            if (!theirs.containsKey(key)) {
+                entries.seenIn(namespace).remove(key);
+                handled.remove(key);
+            }
         }
-        handled.put(from.key(), outlines(from, to));
-        return change == Change.AT_TARGET || present == null
-                ? change.text + "; it stays so, and the sides differ"
-                : change.text + "; the target's stays, since "
-                        + (options.overwrite() ? "it is newer" : "only --overwrite replaces it");
     }
 }

@@ -59,6 +59,10 @@ public final class Transfer implements AutoCloseable {
     public boolean run() throws IOException, InterruptedException {
         marks.load();
         marks.refill(!options.imports() && targetWasEmptied());
+        // The walk copies entry by entry, so a follower that starts again first catches up with a round.
+        if (options.follow() && entries.keepsSetsWhole() && !options.history() && hasCopiedBefore()) {
+            new Follower(namespaces, entries, () -> pass(true), out).round();
+        }
         Pass copying;
         try {
             copying = options.dryRun() ? null : walk(true);
@@ -75,10 +79,21 @@ public final class Transfer implements AutoCloseable {
         return new Report(copying, comparison, options, withNacos).print(out);
     }
 
-    /** Returns whether the target had entries in an earlier run, and now has none in any namespace. */
-    private boolean targetWasEmptied() throws InterruptedException {
+    private boolean hasCopiedBefore() {
+        return namespacesWithMarks().stream()
+                .anyMatch(id ->
+                        options.namespaces().isEmpty() || options.namespaces().contains(id));
+    }
+
+    private Set<String> namespacesWithMarks() {
         Set<String> ids = new TreeSet<>();
         marks.items(Item.Kind.ENTRY, "").forEach(item -> ids.add(item.name().split("/", 2)[0]));
+        return ids;
+    }
+
+    /** Returns whether the target had entries in an earlier run, and now has none in any namespace. */
+    private boolean targetWasEmptied() throws InterruptedException {
+        Set<String> ids = namespacesWithMarks();
         try {
             return !ids.isEmpty()
                     && hasNoEntries(ids)
