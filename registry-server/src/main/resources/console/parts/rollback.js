@@ -1,4 +1,4 @@
-// Asks the server to make a rollback reach Nacos clients whose refresh has failed. That may take it two writes.
+// Asks the server to make a rollback reach Nacos clients whose refresh has failed.
 /** @import {Call} from '../types.js' */
 /** @import {Key} from '../types/entry.js' */
 import {html, nothing} from '../lit.js';
@@ -15,4 +15,4 @@ export function hasNacosListeners(key) {
 }
 
 /** @param {Key} key */
-export const healingHint = key => (hasNacosListeners(key) ? html`<p>${t('twoWrites')}</p>` : nothing);
+export const healingHint = key => (hasNacosListeners(key) ? html`<p>${t('forcedRefresh')}</p>` : nothing);

@@ -25,10 +25,10 @@ export default {
   goBack: 'Go back',
   onlyReceived:
     'A listener has only received the text. Its client does not report whether it worked, so check the application.',
-  twoWrites:
-    'A Nacos client whose refresh has failed would ignore a single write. So YAML, properties, JSON and XML go back in two writes, which takes up to 10 s.',
+  forcedRefresh:
+    'Nacos clients first get an interim content, so that those whose refresh has failed recover. They count as behind for 10 s.',
   perhapsNotHealed: 'An application may still have the bad values.',
-  healOnRemoval: 'Also take its values back from running Nacos clients, in two writes',
+  healOnRemoval: 'Also take its values back from running Nacos clients',
   noEntry: 'This entry does not exist.',
   restInEditor: '{0} more characters follow. The editor shows the whole text.',
   'protocol.grpc': 'gRPC',

@@ -73,10 +73,6 @@ export default {
 
   // Changes of entries
   'error.dots-as-name': 'A data ID or a group cannot be "." or "..".',
-  'error.rollback-overtaken':
-    'The earlier text was saved by the first of two writes. Then somebody else changed the entry, so the second was left out. See Versions.',
-  'error.rollback-unfinished':
-    'The earlier text was saved by the first of two writes, but the second has failed. Repeat the rollback. {detail}',
 
   // The cluster
   'error.not-written':
@@ -170,14 +166,10 @@ export default {
   'error.changed-since-set': 'Nothing was undone, because entries have changed since then: {entries}.',
 
   // Warnings of a rollback
-  'error.one-write':
-    'The rollback of {entries} was made in one write, which may not reach a Nacos client whose refresh has failed.',
-  'error.cannot-heal-encrypted': 'Two writes are impossible, because a client has encrypted the text.',
-  'error.cannot-heal-format': 'Two writes are possible only for YAML, properties, JSON and XML.',
+  'error.not-healed': 'A Nacos client whose refresh has failed may ignore this change of {entries}.',
+  'error.cannot-heal-encrypted': 'No refresh can be forced, because a client has encrypted the content.',
+  'error.cannot-heal-format': 'A refresh can be forced only for YAML, properties, JSON and XML.',
   'error.cannot-heal-deletion': 'This deletion does not take values back from running applications.',
-  'error.cannot-heal-rewind': 'For such a client, roll its entry back to the same version.',
-  'error.listeners-unknown': 'The member {member} does not answer, so its listeners are unknown.',
-  'error.unconfirmed': 'Not all listeners confirmed the first write. Check their applications.',
 
   // Archives
   'error.no-zip': 'The file is no zip archive, or it is incomplete. For a SQL dump, run "registry import --from=FILE".',
@@ -238,7 +230,6 @@ export default {
   'error-parameter.minInstances': 'number of instances',
   'error-parameter.warmUpSeconds': 'time to warm up',
   'error.bad-text': 'The text has an incomplete Unicode character.',
-  'error.too-many-rollbacks': 'Too many other rollbacks were waiting.',
   'error-parameter.type': 'type',
   'error.slow-disk': 'The change was not confirmed in time, because the disk of a member is too slow. {detail}',
 

@@ -23,10 +23,9 @@ export default {
   listenersRetrying: '{0} 个监听者可能无法应用此内容。',
   goBack: '回退',
   onlyReceived: '有监听者只是收到了此内容。其客户端不会上报是否生效，请检查应用。',
-  twoWrites:
-    '刷新失败的 Nacos 客户端会忽略单次写入，因此 YAML、properties、JSON 和 XML 会分两次写入来回退，最多需要 10 秒。',
+  forcedRefresh: 'Nacos 客户端会先收到一份临时内容，使刷新失败的应用得以恢复。它们在 10 秒内会显示为未更新。',
   perhapsNotHealed: '应用可能仍在使用错误的值。',
-  healOnRemoval: '同时从运行中的 Nacos 客户端撤回其中的值（分两次写入）',
+  healOnRemoval: '同时从运行中的 Nacos 客户端撤回其中的值',
   noEntry: '该配置不存在。',
   restInEditor: '其后还有 {0} 个字符，可在编辑器中查看全文。',
   'protocol.grpc': 'gRPC',

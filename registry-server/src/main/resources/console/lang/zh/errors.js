@@ -68,9 +68,6 @@ export default {
 
   // Changes of entries
   'error.dots-as-name': 'Data ID 和分组不能是“.”或“..”。',
-  'error.rollback-overtaken':
-    '两次写入中的第一次已保存了旧内容，但随后有人修改了此配置项，因此没有进行第二次写入。请查看历史版本。',
-  'error.rollback-unfinished': '两次写入中的第一次已保存了旧内容，但第二次写入失败。请重新回滚。{detail}',
 
   // The cluster
   'error.not-written': '多数节点没有响应，集群当前没有 Leader，无法接受变更。请恢复这些节点后重试。',
@@ -152,13 +149,10 @@ export default {
   'error.changed-since-set': '未撤销：以下配置此后又被修改过：{entries}。',
 
   // Warnings of a rollback
-  'error.one-write': '{entries} 的回滚只写入了一次，刷新失败的 Nacos 客户端可能收不到。',
-  'error.cannot-heal-encrypted': '配置内容已被客户端加密，无法分两次写入。',
-  'error.cannot-heal-format': '只有 YAML、properties、JSON 和 XML 格式支持分两次写入。',
+  'error.not-healed': '刷新失败的 Nacos 客户端可能会忽略 {entries} 的此次变更。',
+  'error.cannot-heal-encrypted': '配置内容已被客户端加密，无法强制刷新。',
+  'error.cannot-heal-format': '只有 YAML、properties、JSON 和 XML 格式支持强制刷新。',
   'error.cannot-heal-deletion': '此次删除不会从运行中的应用撤回配置值。',
-  'error.cannot-heal-rewind': '对于这类客户端，请将相应配置单独回滚到同一版本。',
-  'error.listeners-unknown': '节点 {member} 没有响应，无法得知其上的监听者。',
-  'error.unconfirmed': '部分监听者未确认第一次写入，请检查相应的应用。',
 
   // Archives
   'error.no-zip': '该文件不是 zip 压缩包，或文件不完整。SQL 转储请使用 registry import --from=FILE 导入。',
@@ -217,7 +211,6 @@ export default {
   'error-parameter.minInstances': '实例数',
   'error-parameter.warmUpSeconds': '预热时间',
   'error.bad-text': '内容中含有不完整的 Unicode 字符。',
-  'error.too-many-rollbacks': '当时等待中的回滚过多。',
   'error-parameter.type': '类型',
   'error.slow-disk': '某个节点的磁盘过慢，变更未能及时确认。{detail}',
 

@@ -32,6 +32,7 @@ final class AuditEntries {
                 || event instanceof RegistryEvent.ServiceRemoved
                 || event instanceof RegistryEvent.OverridesChanged
                 || event instanceof RegistryEvent.DrainsChanged
+                || event instanceof RegistryEvent.RefreshForced
                 || event instanceof RegistryEvent.ConfigChanged);
     }
 

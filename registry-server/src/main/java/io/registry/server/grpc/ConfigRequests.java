@@ -73,6 +73,8 @@ public final class ConfigRequests {
         }
         // A listener has no tag, so a read with one may get another text.
         if (query.tag().isBlank()) {
+            String held = listeners.heldMd5(caller.client(), key);
+            served = held == null ? served : configuration.refreshes().due(key, caller.claims(""), held, served);
             listeners.read(
                     caller.client(), key, served == null ? "" : served.entry().md5());
         }

@@ -8,6 +8,8 @@ import io.registry.api.listen.ConfigListener;
 import io.registry.api.listen.ConfigOutcome;
 import io.registry.api.model.Config;
 import io.registry.client.RegistryClient;
+import io.registry.proto.codec.ConfigAnswers;
+import io.registry.server.auth.CipherAes;
 import io.registry.server.cli.shell.ServerOptions;
 import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.testkit.Administrator;
@@ -15,36 +17,33 @@ import io.registry.server.testkit.Await;
 import io.registry.server.testkit.ConfigClient;
 import io.registry.server.testkit.Http;
 import io.registry.server.testkit.MockReceiver;
-import io.registry.server.testkit.SdkConnection;
 import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** What {@code --wait} says about listeners, and in how many writes the commands go back. */
+/** What {@code --wait} says about listeners, and what they get from the commands that go back. */
 @Tag("slow")
 @Tag("configuration")
 class ChangeOutcomesTest {
@@ -306,11 +305,60 @@ class ChangeOutcomesTest {
         return md5;
     }
 
-    /** The history keeps three versions, so the first write pushes out the one that is restored. */
-    @ParameterizedTest
-    @CsvSource({"pool.yaml, 0", "pool.yaml, 2", "cipher-aes-pool.properties, 0"})
-    void aRollbackGivesANacosListenerOtherBytesFirst(String dataId, int laterChanges) throws Exception {
-        String name = group + "/" + dataId;
+    private String call(String path) {
+        return "/v3/admin/cs/" + path + "?groupName=" + group + "&dataId=pool.yaml";
+    }
+
+    @Test
+    void aRollbackGivesOnlyNacosListenersOtherBytesFirst() {
+        String good = "size: 1";
+        String interim = "\nsize: 1";
+        put(good, "").is(0);
+        put("size: 2", "").is(0);
+        List<String> ours = new CopyOnWriteArrayList<>();
+        follow("orders", "127.0.4.1", now -> ours.add(now.orElseThrow().text()));
+        Await.until("the first content", SOON, () -> !ours.isEmpty());
+        String read = "/v1/cs/configs?group=" + group + "&dataId=pool.yaml";
+        try (ConfigClient listener = nacosListener("pool.yaml", "size: 2");
+                ConfigClient starting = ConfigClient.on(SERVER, group)) {
+            String version = versions(entry).get(0);
+            assertThat(SERVER.http()
+                            .post(call("history/rollback"), "nid", version, "message", group)
+                            .ok())
+                    .isEqualTo("{\"code\":0,\"message\":\"success\",\"data\":true}");
+
+            assertThat(take(listener, "pool.yaml")).isEqualTo(ConfigOperator.md5(interim));
+            assertThat(SERVER.http()
+                            .header("Client-Version", "Nacos-Java-Client:v1.4.8")
+                            .get(read)
+                            .ok())
+                    .isEqualTo(interim);
+            var poll = SERVER.http()
+                    .header("Long-Pulling-Timeout", "30000")
+                    .start(
+                            "POST",
+                            "/v1/cs/configs/listener",
+                            "Listening-Configs",
+                            "pool.yaml\2" + group + "\2" + ConfigOperator.md5(interim) + "\1");
+            assertThat(List.of(
+                            starting.query("pool.yaml").text("content"),
+                            SERVER.http().get(read).ok(),
+                            shell.ok("config get", entry)))
+                    .containsOnly(good);
+            SERVER.http()
+                    .post(call("config"), "content", interim + "0", "casMd5", ConfigOperator.md5(interim))
+                    .expect(500);
+
+            assertThat(take(listener, "pool.yaml")).isEqualTo(ConfigOperator.md5(good));
+            assertThat(poll.join().ok()).contains("pool.yaml");
+            assertThat(ours).containsExactly("size: 2", good);
+            assertThat(versions(entry)).hasSize(3).element(1).isEqualTo(version);
+        }
+    }
+
+    @Test
+    void anEncryptedEntryIsHealedAndItsLabelsReturn() {
+        String dataId = "cipher-aes-pool.properties";
         String good = "\ufeffsize: 1";
         String call = "/v3/admin/cs/config?groupName=" + group + "&dataId=" + dataId;
         SERVER.http()
@@ -318,168 +366,72 @@ class ChangeOutcomesTest {
                 .post(call)
                 .ok();
         try (ConfigClient listener = nacosListener(dataId, good)) {
-            for (int i = 0; i <= laterChanges; i++) {
-                SERVER.http()
-                        .form("content", "size: bad" + i, "desc", "later", "configTags", "new")
-                        .post(call)
-                        .ok();
-                take(listener, dataId);
-            }
-            Future<Shell.Ended> back = shell.begin(
-                    new ByteArrayOutputStream(),
-                    "config rollback",
-                    name,
-                    versions(name).get(laterChanges));
+            SERVER.http()
+                    .form("content", "size: bad", "desc", "later", "configTags", "new")
+                    .post(call)
+                    .ok();
+            take(listener, dataId);
+
+            assertThat(shell.run("config rollback", group + "/" + dataId).is(0).err())
+                    .isEmpty();
 
             listener.awaitChange();
-            assertThat(shell.ok("config get", name)).isEqualTo("\ufeff\nsize: 1");
-            listener.listen(listener.query(dataId).text("md5"), dataId);
-
-            assertThat(back.get().is(0).err()).contains("two writes").doesNotContain("not all listeners");
-            assertThat(shell.ok("config get", name)).isEqualTo(good);
+            var served = listener.query(dataId);
+            assertThat(new CipherAes().decrypt(served.text("encryptedDataKey"), served.text("content")))
+                    .isEqualTo("\ufeff\nsize: 1");
+            assertThat(shell.ok("config get", group + "/" + dataId)).isEqualTo(good);
             assertThat(SERVER.http().get(call).ok()).contains("\"desc\":\"first\"", "\"configTags\":\"old\"");
         }
     }
 
     @Test
-    @Tag("long")
-    void aChangeBetweenTheTwoWritesIsNotOverwritten() throws Exception {
-        put("size: 1", "").is(0);
-        try (ConfigClient listener = nacosListener("pool.yaml", "size: 1")) {
-            shell.ok("config gray start " + entry + " canary --percent 100 --text", "size: bad");
-            take(listener, "pool.yaml");
-            Future<Shell.Ended> back = shell.begin(new ByteArrayOutputStream(), "config gray stop", entry, "canary");
-            listener.awaitChange();
-            assertThat(shell.ok("config gray get", entry, "canary")).isEqualTo("\nsize: 1");
-
-            shell.ok("config gray start " + entry + " canary --text", "size: 3");
-
-            assertThat(back.get().is(2).err()).contains("somebody else has changed it");
-            assertThat(shell.ok("config gray get", entry, "canary")).isEqualTo("size: 3");
-        }
-    }
-
-    private String call(String path) {
-        return "/v3/admin/cs/" + path + "?groupName=" + group + "&dataId=pool.yaml";
-    }
-
-    @Test
-    void aRollbackOverHttpHealsAndIsOneChangeThatCanBeUndone() {
-        put("size: 1", "").is(0);
-        put("size: 2", "").is(0);
-        try (ConfigClient listener = nacosListener("pool.yaml", "size: 2")) {
-            String version = versions(entry).get(0);
-            var back = SERVER.http().start("POST", call("history/rollback"), "nid", version, "message", group);
-            assertThat(take(listener, "pool.yaml")).isEqualTo(ConfigOperator.md5("\nsize: 1"));
-            assertThat(take(listener, "pool.yaml")).isEqualTo(ConfigOperator.md5("size: 1"));
-            assertThat(back.join().ok()).isEqualTo("{\"code\":0,\"message\":\"success\",\"data\":true}");
-
-            // Before more versions follow, since this server keeps only three for its webhooks to read.
-            for (String write : List.of("rollback, write 1 of 2", "rollback, write 2 of 2")) {
-                assertThat(HOOK.await(write + ": " + group).body()).contains("pool.yaml");
-                Await.until(
-                        "the audit entry",
-                        SOON,
-                        () -> SERVER.http()
-                                .get("/v3/admin/core/ops/flight")
-                                .ok()
-                                .contains("version=" + version + " " + write));
-            }
-
-            String nid = versions(entry).get(0);
-            assertThat(shell.ok("config history", entry)).doesNotContain("of 2").containsOnlyOnce(group);
-            assertThat(SERVER.http().get(call("history/detail"), "nid", nid).ok())
-                    .contains("\"originalContent\":\"size: 2\"", "\"updatedContent\":\"size: 1\"");
-            var again = SERVER.http().start("POST", call("history/rollback"), "nid", nid, "heal", "always");
-            take(listener, "pool.yaml");
-            assertThat(take(listener, "pool.yaml")).isEqualTo(ConfigOperator.md5("size: 2"));
-            assertThat(again.join().data()).hasToString("{\"writes\":2}");
-        }
-    }
-
-    @Test
-    void aDeletionTakesItsValuesBackOnlyWhenAskedAndARollbackBringsThemAgain() throws Exception {
+    void aDeletionTakesItsValuesBackOnlyWhenAskedAndARollbackBringsThemAgain() {
         put("size: 1", "").is(0);
         try (ConfigClient listener = nacosListener("pool.yaml", "size: 1")) {
             assertThat(shell.run("config delete", entry).is(0).err()).isEmpty();
             listener.awaitChange();
+            assertThat(listener.query("pool.yaml").text("content")).isNullOrEmpty();
             listener.listen("", "pool.yaml");
 
-            Future<Shell.Ended> restored = shell.begin(
-                    new ByteArrayOutputStream(),
-                    "config rollback",
-                    entry,
-                    versions(entry).get(0));
+            shell.ok("config rollback", entry, versions(entry).get(0));
             assertThat(take(listener, "pool.yaml")).isEqualTo(ConfigOperator.md5("\nsize: 1"));
-            assertThat(take(listener, "pool.yaml")).isEqualTo(ConfigOperator.md5("size: 1"));
-            restored.get().is(0);
 
-            Future<Shell.Ended> deleted = shell.begin(new ByteArrayOutputStream(), "config delete --heal", entry);
+            shell.ok("config delete --heal", entry);
             take(listener, "pool.yaml");
             assertThat(listener.query("pool.yaml").text("content")).matches("registry-rollback: \\d+");
-            assertThat(deleted.get().is(0).err()).contains("two writes");
             shell.run("config get", entry).is(1);
         }
     }
 
-    /** nacos-client calls no listener for the text of its last good call, and before 2.3 it confirms ahead of the call. */
+    /** Without a base content, nothing but the end of the release explains why the listener loses its placeholder. */
     @Test
     @Tag("long")
-    void eachDeletionHasAPlaceholderOfItsOwnWhichOutlastsTheConfirmation() throws Exception {
-        List<String> placeholders = new ArrayList<>();
-        for (int round = 0; round < 2; round++) {
-            put("size: ten", "").is(0);
-            try (ConfigClient listener = nacosListener("pool.yaml", "size: ten")) {
-                long startNanos = System.nanoTime();
-                Future<Shell.Ended> deleted = shell.begin(new ByteArrayOutputStream(), "config delete --heal", entry);
-                placeholders.add(take(listener, "pool.yaml"));
-
-                assertThat(deleted.get().is(0).err()).doesNotContain("not all listeners confirmed");
-                assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isGreaterThan(Duration.ofSeconds(10));
-            }
-        }
-        assertThat(placeholders).doesNotHaveDuplicates();
-    }
-
-    /** Such a client skips a text while its listener is busy with the one before, and calls it again after 5 s. */
-    @Test
-    @Tag("long")
-    void theFirstWriteOutlastsTheConfirmationOfAClientBefore23() throws Exception {
-        put("size: 1", "").is(0);
-        put("size: ten", "").is(0);
-        SdkConnection connection = SdkConnection.open(SERVER.port());
-        connection.setup(SdkConnection.SETUP.replace("v2.5.1", "v2.2.0").replace("\"naming\"", "\"config\""));
-        connection.awaitPush("SetupAckRequest");
-        try (ConfigClient listener = new ConfigClient(connection, group, "")) {
-            listener.listen(ConfigOperator.md5("size: ten"), "pool.yaml");
-            long startNanos = System.nanoTime();
-            Future<Shell.Ended> back = shell.begin(new ByteArrayOutputStream(), "config rollback", entry);
+    void thePlaceholderOfAStoppedReleaseEnds() {
+        shell.ok("config gray start " + entry + " canary --percent 100 --text", "size: bad");
+        try (ConfigClient listener = nacosListener("pool.yaml", "size: bad")) {
+            shell.ok("config gray stop", entry, "canary");
             take(listener, "pool.yaml");
+            assertThat(listener.query("pool.yaml").text("content")).startsWith("registry-rollback");
 
-            assertThat(back.get().is(0).err()).contains("two writes").doesNotContain("not all listeners");
-            assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isGreaterThan(Duration.ofSeconds(10));
+            listener.awaitChange();
+
+            assertThat(listener.query("pool.yaml").text("message")).isEqualTo(ConfigAnswers.ABSENT);
         }
     }
 
     @Test
     @Tag("long")
-    void theListOfDeletedEntriesLeadsToTheTextFromBeforeBothWrites() throws Exception {
+    void theWaitLastsUntilTheListenerHasTheStoredContent() throws Exception {
         put("size: 1", "").is(0);
-        shell.ok("config gray start " + entry + " canary --addresses 127.0.4.9 --text", "size: 2");
-        try (ConfigClient listener = nacosListener("pool.yaml", "size: 1")) {
-            Future<Shell.Ended> deleted = shell.begin(new ByteArrayOutputStream(), "config delete --heal", entry);
-            take(listener, "pool.yaml");
-            assertThat(deleted.get().is(0).err()).contains("two writes");
+        put("size: 2", "").is(0);
+        try (ConfigClient listener = nacosListener("pool.yaml", "size: 2")) {
+            Future<Shell.Ended> back =
+                    shell.begin(new ByteArrayOutputStream(), "config rollback --wait --timeout 25s", entry);
+
+            assertThat(take(listener, "pool.yaml")).isEqualTo(ConfigOperator.md5("\nsize: 1"));
+
+            assertThat(back.get().is(1).err()).contains("1 behind");
         }
-        String version = SERVER.http()
-                .get("/v3/admin/cs/history/deleted")
-                .data()
-                .at("/pageItems/0/id")
-                .asString();
-
-        shell.ok("config rollback", entry, version);
-
-        assertThat(shell.ok("config get", entry)).isEqualTo("size: 1");
     }
 
     @Test
@@ -513,54 +465,6 @@ class ChangeOutcomesTest {
     }
 
     @Test
-    @Tag("long")
-    void theSecondWriteFollowsWithoutTheCallerAndWithoutAConfirmation() throws Exception {
-        put("size: 1", "").is(0);
-        put("size: 2", "").is(0);
-        try (ConfigClient listener = nacosListener("pool.yaml", "size: 2")) {
-            try (Socket caller = new Socket(SERVER.host(), SERVER.port())) {
-                String request = "POST /nacos" + call("history/rollback") + "&heal=always&nid="
-                        + versions(entry).get(0) + " HTTP/1.1\r\nHost: " + SERVER.address() + "\r\nAuthorization: "
-                        + Http.basic("nacos", Administrator.PASSWORD) + "\r\n\r\n";
-                caller.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
-                listener.awaitChange();
-            }
-            Await.until(
-                    "the exact text", SOON, () -> shell.ok("config get", entry).equals("size: 1"));
-        }
-    }
-
-    /** A bar stands for a line end. Without an interim text, the rollback must warn. */
-    @ParameterizedTest
-    @CsvSource({
-        "pool.xml, <a/>, <a/>|",
-        "pool, #note|pool:|  size: 1, |#note|pool:|  size: 1",
-        "com.example.pool, pool.size=1, |pool.size=1",
-        "pool, <a/>, <a/>|",
-        "pool, c2VjcmV0MQ==,",
-        "pool, http://partner,",
-        "pool.toml, pool.size = 1,"
-    })
-    void otherFormatsAreHealedWhereThatIsSafe(String dataId, String good, @Nullable String interim) {
-        String key = "?groupName=" + group + "&dataId=" + dataId;
-        Http http = SERVER.http();
-        for (String text : List.of(good.replace('|', '\n'), "<bad/>")) {
-            http.form("content", text).post("/v3/admin/cs/config" + key).ok();
-        }
-        try (ConfigClient listener = nacosListener(dataId, "<bad/>")) {
-            String nid = versions(group + "/" + dataId).get(0);
-            var back = SERVER.http().start("POST", "/v3/admin/cs/history/rollback" + key, "nid", nid);
-
-            if (interim != null) {
-                assertThat(take(listener, dataId)).isEqualTo(ConfigOperator.md5(interim.replace('|', '\n')));
-            }
-            assertThat(take(listener, dataId)).isEqualTo(ConfigOperator.md5(good.replace('|', '\n')));
-            assertThat(back.join().ok().contains("\"warning\":\"made in one write"))
-                    .isEqualTo(interim == null);
-        }
-    }
-
-    @Test
     void theUndoOfADescriptionGivesListenersNoOtherText() {
         put("size: 1", "").is(0);
         String md5 = ConfigOperator.md5("size: 1");
@@ -584,7 +488,7 @@ class ChangeOutcomesTest {
     }
 
     @Test
-    void aPlainPublicationGoesBackInOneWriteAndARewindWarns() {
+    void aPlainPublicationForcesNoRefreshButARewindDoes() {
         put("size: 1", "").is(0);
         put("size: 2", "").is(0);
         try (ConfigClient listener = nacosListener("pool.yaml", "size: 2")) {
@@ -596,10 +500,8 @@ class ChangeOutcomesTest {
             Await.until("the clock advances", SOON, () -> System.currentTimeMillis() > then);
             put("size: 3", "").is(0);
             take(listener, "pool.yaml");
-            assertThat(SERVER.http()
-                            .post("/v3/admin/cs/history/rewind", "namespaceId", "public", "atMillis", then)
-                            .ok())
-                    .contains("\"warning\":\"" + entry + ": made in one write");
+            shell.ok("config rewind --yes", Instant.ofEpochMilli(then));
+            assertThat(take(listener, "pool.yaml")).isEqualTo(ConfigOperator.md5("\nsize: 1"));
         }
     }
 }

@@ -8,7 +8,6 @@ import io.registry.server.console.Chromium;
 import io.registry.server.console.Tab;
 import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Await;
-import io.registry.server.testkit.ConfigClient;
 import io.registry.server.testkit.Http;
 import io.registry.server.testkit.Ports;
 import io.registry.server.testkit.Program;
@@ -18,11 +17,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
@@ -93,7 +92,7 @@ class BadChangesIT {
 
     private record Application(String address, DrivenProcess process) {}
 
-    private final TestCluster cluster = TestCluster.start(3, "--registry.access.clients=open");
+    private final TestCluster cluster = TestCluster.fork(3, "--registry.access.clients=open");
     private final Map<String, String> environment =
             Map.of(ServerOptions.SERVER, cluster.addresses(), ServerOptions.PASSWORD, Administrator.PASSWORD);
     private final Shell shell = new Shell(environment);
@@ -225,6 +224,20 @@ class BadChangesIT {
         shell.ok(said.substring(said.indexOf("config undo")).strip() + " --wait");
 
         awaitHealed();
+    }
+
+    @Test
+    void aRewindHealsAnEditAndANewEntry() {
+        Instant good = Instant.now();
+        shell.ok("config put " + ENTRY + " --text", text(0, "http://rewound"));
+        shell.ok("config put " + NEW_ENTRY + " --text", text(0, "http://created"));
+        Await.until("failing calls", SOON, () -> applications.stream().noneMatch(each -> answers(each, "partner 100")));
+
+        assertThat(shell.run("config rewind --yes --wait", good).is(0).err())
+                .contains(ENTRY + ": 5 received", NEW_ENTRY + ": 5 received");
+
+        awaitHealed();
+        shell.run("config get", NEW_ENTRY).is(1);
     }
 
     @Test
@@ -366,6 +379,8 @@ class BadChangesIT {
         }
 
         awaitHealed();
+        awaitListeners(entry, applications.size());
+        awaitHealed();
         shell.run("config get", NEW_ENTRY).is(1);
         shell.run("config gray get", ENTRY, "canary").is(1);
     }
@@ -404,7 +419,9 @@ class BadChangesIT {
                             .check();
                 case GRAY_RELEASE -> tab.click("Stop");
             }
-            tab.sees("in two writes").confirm().sees("Undo");
+            tab.sees(change == Change.NEW_ENTRY ? "Also take its values back" : "an interim content")
+                    .confirm()
+                    .sees("Undo");
         }
     }
 
@@ -429,32 +446,36 @@ class BadChangesIT {
                 .redirectErrorStream(true)
                 .start();
         assertThat(curl.inputReader().readLine())
-                .endsWith(change == Change.NEW_ENTRY ? "\"data\":{\"writes\":2}}" : "\"data\":true}");
+                .endsWith(change == Change.NEW_ENTRY ? "\"data\":{\"writes\":1}}" : "\"data\":true}");
     }
 
+    /** The first of the cases that restart a member. */
+    @Order(Integer.MAX_VALUE - 2)
     @Test
-    void aMemberThatIsKilledBetweenTheTwoWritesLeavesATextThatWorks() throws Exception {
-        try (TestServer member = TestServer.fork("--registry.access.clients=open")) {
-            Shell alone = new Shell(
-                    Map.of(ServerOptions.SERVER, member.address(), ServerOptions.PASSWORD, Administrator.PASSWORD));
-            alone.ok("config put " + ENTRY + " --text", GOOD);
-            alone.ok("config put " + ENTRY + " --text", "shop.limit: 0");
-            try (ConfigClient listener = ConfigClient.on(member, "DEFAULT_GROUP")) {
-                listener.listen(listener.query("shop.yaml").text("md5"), "shop.yaml");
-                Future<Shell.Ended> back = begin(() -> alone.run("config rollback", ENTRY, "2"));
-                listener.awaitChange();
+    void aLeaderThatIsKilledDuringTheInterimLeavesEveryApplicationHealed() {
+        shell.ok("config put " + ENTRY + " --text", text(0, "http://killed"));
+        Await.until("failing calls", SOON, () -> applications.stream().noneMatch(each -> answers(each, "partner 100")));
+        long bad = versions(ENTRY).get(0);
+        TestServer leader = cluster.leader();
 
-                member.kill();
+        leader.http()
+                .post("/v3/admin/cs/history/rollback?" + key(ENTRY), "nid", bad)
+                .ok();
+        leader.kill();
 
-                assertThat(back.get().is(2).err()).contains("the same command finishes the rollback");
-            }
-            member.restart();
-            assertThat(alone.ok("config get", ENTRY)).isEqualTo("\n" + GOOD);
-            assertThat(alone.run("config rollback", ENTRY).is(2).err()).contains("only a part of a rollback");
-            alone.ok("config rollback", ENTRY, "2");
-            assertThat(alone.ok("config get", ENTRY)).isEqualTo(GOOD);
-            assertThat(alone.ok("config history", ENTRY)).doesNotContain("of 2");
+        try {
+            awaitHealed();
+        } finally {
+            leader.restart();
         }
+        awaitListeners(ENTRY, applications.size());
+        assertThat(versions(ENTRY).get(1)).isEqualTo(bad);
+        assertThat(cluster.nodes())
+                .allSatisfy(member -> assertThat(member.http()
+                                .header("Client-Version", "Nacos-Java-Client:v1.4.8")
+                                .get("/v1/cs/configs", "group", "DEFAULT_GROUP", "dataId", "shop.yaml")
+                                .ok())
+                        .isEqualTo(GOOD));
     }
 
     private static CompletableFuture<Shell.Ended> begin(Supplier<Shell.Ended> command) {

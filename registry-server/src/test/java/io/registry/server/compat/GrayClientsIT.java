@@ -116,7 +116,7 @@ class GrayClientsIT {
             String text, String kind, String narrowRule, List<Client> narrow, String wideRule, List<Client> wide) {
         step(text, narrow, "PUT", GRAY, "grayName", "some", "content", text, kind, narrowRule);
         step(text, without(wide, narrow), "PUT", GRAY, "grayName", "some", kind, wideRule);
-        // No client is retrying, so this is one write. BadChangesIT has the stop that heals.
+        // No client is retrying, so no refresh is forced. BadChangesIT has the stop that heals.
         step(plain, wide, "DELETE", GRAY, "grayName", "some", "heal", "retrying");
         step(text, wide, "PUT", GRAY, "grayName", "some", "content", text, kind, wideRule);
     }

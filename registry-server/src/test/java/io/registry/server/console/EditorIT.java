@@ -528,7 +528,7 @@ class EditorIT extends BrowserSuite {
                 GROUP,
                 api.authorization().substring("Bearer ".length()))) {
             listen(listener, good);
-            Runnable takesBothWrites = () -> {
+            Runnable takesBothContents = () -> {
                 assertThat(take(listener)).isEqualTo("\n" + good);
                 assertThat(take(listener)).isEqualTo(good);
                 assertThat(page.locator("dialog")).hasCount(0);
@@ -538,7 +538,7 @@ class EditorIT extends BrowserSuite {
             save("nacos.yaml");
             take(listener);
             page.locator(".toast").getByText("Undo").click();
-            takesBothWrites.run();
+            takesBothContents.run();
 
             store("nacos.yaml", "limit: 0");
             take(listener);
@@ -546,8 +546,8 @@ class EditorIT extends BrowserSuite {
                 listener.query("nacos.yaml", "tenant", NAMESPACE);
                 return page.getByText("Listeners that probably fail").isVisible();
             });
-            tab.click("Go back").sees("go back in two writes").confirm();
-            takesBothWrites.run();
+            tab.click("Go back").sees("an interim content").confirm();
+            takesBothContents.run();
             tab.sees("does not report whether it worked").inChinese(() -> tab.sees("不会上报是否生效"));
             tab.checkAccessibility("received");
 
@@ -561,8 +561,8 @@ class EditorIT extends BrowserSuite {
                     "PUT",
                     "admin/cs/config/gray?" + key("nacos.yaml") + "&grayName=canary&percent=100&content=limit:+0");
             take(listener);
-            tab.click("Stop").sees("go back in two writes").confirm();
-            takesBothWrites.run();
+            tab.click("Stop").sees("an interim content").confirm();
+            takesBothContents.run();
         }
     }
 

@@ -7,15 +7,11 @@ import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Route;
 import com.microsoft.playwright.options.FilePayload;
-import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.testkit.Administrator;
-import io.registry.server.testkit.Await;
-import io.registry.server.testkit.ConfigClient;
 import io.registry.server.testkit.TestServer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -240,52 +236,6 @@ class EntryChangesIT extends BrowserSuite {
         undo();
 
         assertThat(page.locator(".entry-text")).hasText("{");
-    }
-
-    @Test
-    void aRollbackThatWaitsTellsWhatWasSavedAndMovesNobody() throws IOException {
-        entries.publish("waits", "G/a.yaml", "limit: 1", "");
-        entries.publish("waits", "G/a.yaml", "limit: 2", "");
-        String versions = "versions?namespaceId=waits&groupName=G&dataId=a.yaml";
-        try (ConfigClient paused = new ConfigClient(
-                ConfigClient.on(server, "G").connection(),
-                "G",
-                api.authorization().substring("Bearer ".length()))) {
-            paused.ask(
-                    "ConfigBatchListenRequest",
-                    "",
-                    "configListenContexts",
-                    List.of(Map.of(
-                            "dataId",
-                            "a.yaml",
-                            "group",
-                            "G",
-                            "tenant",
-                            "waits",
-                            "md5",
-                            ConfigOperator.md5("limit: 2"))));
-            tab.go(versions).click("Restore this text").confirm();
-            awaitText("\nlimit: 1");
-            tab.go("edit?namespaceId=waits");
-            awaitText("limit: 1");
-            tab.sees("may still have the bad values");
-            assertThat(page.locator("h1")).hasText("New entry");
-            tab.go(versions).sees("Versions: 3");
-            assertThat(page.locator("text-diff :is(del, ins) code")).hasText(new String[] {"limit: 2", "limit: 1"});
-
-            page.locator(".toast").getByText("Undo").click();
-            awaitText("\nlimit: 2");
-            assertThat(page.locator(".toast progress")).isVisible();
-            entries.publish("waits", "G/a.yaml", "limit: 3", "");
-            tab.sees("was saved by the first of two writes");
-        }
-    }
-
-    private void awaitText(String text) {
-        Await.until(
-                text,
-                AdminApi.WAIT,
-                () -> entries.field("waits", "G/a.yaml", "content").equals(text));
     }
 
     @Test

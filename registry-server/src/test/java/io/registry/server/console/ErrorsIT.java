@@ -12,7 +12,6 @@ import io.registry.server.testkit.TestServer;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterEach;
@@ -227,25 +226,8 @@ class ErrorsIT extends BrowserSuite {
     void anOutageIsToldWithoutTheServersWords() throws IOException {
         List<TestServer> others =
                 cluster.nodes().stream().filter(node -> !node.equals(follower)).toList();
-        String entry = "namespaceId=dev&groupName=G&dataId=back.yaml";
-        api.call("POST", "admin/cs/config?content=a%3A+1&" + entry);
-        String created = api.values("admin/cs/history/list?" + entry, "id").get(0);
-        api.call("POST", "admin/cs/config?content=a%3A+2&" + entry);
-        tab.go("versions?" + entry);
-        TestServer leader = cluster.leader();
-        TestServer away = others.get(others.get(0).equals(leader) ? 1 : 0);
-        away.stop();
-
-        // The listeners of that member are unknown, so the rollback waits between two writes.
-        var rollback = CompletableFuture.supplyAsync(
-                () -> api.call("POST", "admin/cs/history/rollback?heal=always&nid=" + created + "&" + entry));
-        tab.sees("回滚的第一次写入（共两次）。");
-        String fault = rollback.join().at("/data/fault").asString();
-        assertThat(tab.page().evaluate("async fault => (await import('./console/errors.js')).explain(fault)", fault))
-                .isEqualTo("节点 " + away.address() + " 没有响应，无法得知其上的监听者。");
-
         tab.go("now");
-        others.stream().filter(node -> !node.equals(away)).forEach(TestServer::stop);
+        others.forEach(TestServer::stop);
 
         Locator problems = tab.page().locator(".problems summary");
         assertThat(problems.first()).isVisible();

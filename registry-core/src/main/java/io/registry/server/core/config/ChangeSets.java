@@ -12,6 +12,7 @@ import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.config.ChangeSetMark;
 import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
+import io.registry.server.core.model.config.ForcedRefresh;
 import io.registry.server.core.model.config.Precondition;
 import io.registry.server.core.model.config.WriteContext;
 import io.registry.server.core.persistent.CommandResult;
@@ -50,6 +51,11 @@ public final class ChangeSets {
 
         public List<Outcome> outcomes() {
             return result.outcomes();
+        }
+
+        public Checked forcing(ForcedRefresh refresh) {
+            return new Checked(
+                    result, new ChangeConfigs(command.steps(), command.context().forcing(refresh)));
         }
     }
 

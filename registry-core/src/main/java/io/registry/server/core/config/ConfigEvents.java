@@ -15,6 +15,9 @@ public record ConfigEvents(EventBus events) implements Consumer<PersistentChange
 
     @Override
     public void accept(PersistentChange change) {
+        if (!change.refreshes().isEmpty()) {
+            events.publish(new RegistryEvent.RefreshForced(change.refreshes()));
+        }
         for (ConfigChange config : change.configs()) {
             if (config.textChanged()) {
                 events.publish(new RegistryEvent.ConfigChanged(config));

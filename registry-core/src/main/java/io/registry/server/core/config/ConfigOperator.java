@@ -45,6 +45,7 @@ public final class ConfigOperator {
     private final WriteChecks checks;
     private final Drafts drafts;
     private final Encryption encryption;
+    private final ForcedRefreshes refreshes;
     private final HistoryOperator history;
     private final ImportedHistory imported;
     private final GrayOperator gray;
@@ -87,6 +88,7 @@ public final class ConfigOperator {
         this.drafts = new Drafts(store, limits.textBytes());
         this.encryption = new Encryption(cipherAes, limits.textBytes());
         this.checks = new WriteChecks(store, log, limits, textCheck, encryption);
+        this.refreshes = new ForcedRefreshes(encryption);
         this.history = new HistoryOperator(store, log, wallMillis, ids, complete, limits, encryption);
         this.imported = new ImportedHistory(store, log);
         this.gray = new GrayOperator(store, log, complete, checks, history);
@@ -104,6 +106,10 @@ public final class ConfigOperator {
 
     public Encryption encryption() {
         return encryption;
+    }
+
+    public ForcedRefreshes refreshes() {
+        return refreshes;
     }
 
     public HistoryOperator history() {
@@ -219,7 +225,8 @@ public final class ConfigOperator {
     }
 
     private Copy compare(PersistentState state, ConfigKey key, GrayClient client, @Nullable String md5) {
-        ConfigTexts.Served served = state.texts(key).pick(client);
+        ConfigTexts.Served served =
+                refreshes.due(key, client, md5, state.texts(key).pick(client));
         ConfigEntry entry = served == null ? null : served.entry();
         if ((entry == null ? "" : entry.md5()).equals(md5)
                 || entry != null && encryption.md5(key, entry).equals(md5)) {

@@ -75,6 +75,25 @@ public final class Encryption {
                 unused -> Drafts.md5(text(key, entry).getBytes(StandardCharsets.UTF_8)));
     }
 
+    /** Returns a {@linkplain #readable readable} entry with another plain content. It keeps its key, so all members agree. */
+    ConfigEntry withContent(ConfigEntry entry, String plain) {
+        String dataKey = entry.encryptedDataKey();
+        String content = aes == null || dataKey.isEmpty() ? plain : aes.encrypt(dataKey, plain);
+        return new ConfigEntry(
+                        content,
+                        ConfigOperator.md5(content),
+                        entry.type(),
+                        dataKey,
+                        entry.application(),
+                        entry.createdMillis(),
+                        entry.changedMillis(),
+                        entry.writeId(),
+                        entry.description(),
+                        entry.tags(),
+                        entry.id())
+                .sharingText(entry);
+    }
+
     /** Encrypts a draft without a key, and checks one with a key. An unchanged text keeps its ciphertext, so no listener wakes. */
     Draft encrypt(ConfigKey key, Draft draft, @Nullable ConfigEntry before) {
         String text = draft.text();

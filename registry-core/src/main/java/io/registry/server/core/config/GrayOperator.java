@@ -8,6 +8,7 @@ import io.registry.server.core.model.config.ConfigEdit;
 import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigTexts;
+import io.registry.server.core.model.config.ForcedRefresh;
 import io.registry.server.core.model.config.GrayRelease;
 import io.registry.server.core.model.config.GrayReleases;
 import io.registry.server.core.model.config.GrayRule;
@@ -151,8 +152,14 @@ public final class GrayOperator {
      * @return fails with {@code NOT_FOUND} if the release does not exist
      */
     public CompletionStage<@Nullable Void> stop(
-            Origin origin, ConfigKey key, String name, Precondition.Cas condition, String message) {
-        return proposeStop(origin, key, GrayRules.name(name), condition, message)
+            Origin origin,
+            ConfigKey key,
+            String name,
+            Precondition.Cas condition,
+            String message,
+            ForcedRefresh refresh) {
+        WriteContext context = history.context(origin, message).forcing(refresh);
+        return log.propose(new ConfigCommand.StopGray(key, GrayRules.name(name), condition, context))
                 .thenAccept(result -> checkDone(result, key, name));
     }
 
@@ -165,14 +172,10 @@ public final class GrayOperator {
                             .filter(each -> releases.named(each) != null)
                             .findFirst()
                             .orElse(names.get(0));
-                    return proposeStop(origin, key, name, condition, message);
+                    return log.propose(
+                            new ConfigCommand.StopGray(key, name, condition, history.context(origin, message)));
                 })
                 .thenAccept(WriteChecks::checkNoConflict);
-    }
-
-    private CompletionStage<CommandResult> proposeStop(
-            Origin origin, ConfigKey key, String name, Precondition.Cas condition, String message) {
-        return log.propose(new ConfigCommand.StopGray(key, name, condition, history.context(origin, message)));
     }
 
     /**

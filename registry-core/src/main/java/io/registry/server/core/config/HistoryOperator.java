@@ -10,10 +10,9 @@ import io.registry.server.core.model.config.ConfigEdit;
 import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigVersion;
+import io.registry.server.core.model.config.ForcedRefresh;
 import io.registry.server.core.model.config.GrayRelease;
 import io.registry.server.core.model.config.HistoryRules;
-import io.registry.server.core.model.config.Precondition;
-import io.registry.server.core.model.config.TwoWrites;
 import io.registry.server.core.model.config.WriteContext;
 import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.ConfigCommand;
@@ -150,16 +149,8 @@ public final class HistoryOperator {
                     ErrorCode.NOT_FOUND,
                     "id: " + id + " (expected: that of a change set in the history of the namespace " + name + ")");
         }
-        // The second write of a rollback stands for the first.
+        // In a history of 2.0.0, the second write of a rollback stands for the first.
         return own.isEmpty() && first != null ? changeSet(name, first.id()) : own;
-    }
-
-    /** Returns whether the latest write of a text is the first of a rollback. {@code release} is empty for the base text. */
-    public boolean isUnfinished(ConfigKey key, String release) {
-        return store.state().history().versions(key).stream()
-                .filter(version -> version.grayName().equals(release))
-                .limit(1)
-                .anyMatch(version -> version.message().startsWith(TwoWrites.FIRST));
     }
 
     /** Returns the version to which an entry can go back. Throws {@code NOT_FOUND} if the entry has no such version. */
@@ -181,40 +172,6 @@ public final class HistoryOperator {
     private static RegistryException absent(ConfigKey key, long versionId) {
         return Fault.NO_VERSION.error(
                 ErrorCode.NOT_FOUND, "version: " + versionId + " (expected: one in the history of " + key + ")");
-    }
-
-    /**
-     * Stores the entry of a {@linkplain #restorable version} again, with its type, application, description and tags. That
-     * works even if the version has left the history since. A text from before the entry's encryption is encrypted.
-     *
-     * @return fails like a publication if the condition does not hold
-     */
-    public CompletionStage<@Nullable Void> rollBack(
-            Origin origin, ConfigVersion version, Precondition.Exact condition, String message) {
-        ConfigKey key = version.key();
-        return log.whenCurrent(() -> {
-                    PersistentState state = store.state();
-                    ConfigEntry present = state.configuration().get(key);
-                    limits.checkRoom(state.textCount(), present == null ? 1 : 0);
-                    WriteContext context = context(origin, message);
-                    ConfigEdit edit = edit(state, version);
-                    if (edit == null) {
-                        return log.propose(new ConfigCommand.RollBackConfig(key, version.id(), condition, context));
-                    }
-                    if (!condition.holdsFor(present)) {
-                        return CompletableFuture.completedFuture(CommandResult.CONFLICT);
-                    }
-                    Precondition.Cas cas = condition instanceof Precondition.Md5 exact
-                            ? new Precondition.Md5OrAbsent(exact.md5())
-                            : (Precondition.Cas) condition;
-                    return log.propose(new ConfigCommand.PublishConfig(key, edit, cas, context));
-                })
-                .thenAccept(result -> {
-                    if (result == CommandResult.ABSENT) {
-                        throw absent(key, version.id());
-                    }
-                    WriteChecks.checkNoConflict(result);
-                });
     }
 
     /** Returns the step that replaces an entry with a version. Without one, that deletes it. */
@@ -286,9 +243,14 @@ public final class HistoryOperator {
      *     incomplete without {@code evenIfIncomplete}
      */
     public CompletionStage<Rewound> rewind(
-            Origin origin, String namespace, long atMillis, @Nullable String token, boolean evenIfIncomplete) {
+            Origin origin,
+            String namespace,
+            long atMillis,
+            @Nullable String token,
+            boolean evenIfIncomplete,
+            ForcedRefresh refresh) {
         ConfigNames.namespace(namespace);
-        return rewind(origin, REWIND_ATTEMPTS, context -> {
+        return rewind(() -> context(origin).forcing(refresh), REWIND_ATTEMPTS, context -> {
             PersistentState state = store.state();
             Rewind plan = Rewind.plan(state, namespace, atMillis, context.atMillis(), context.rules());
             if (token != null && !token.equals(plan.token())) {
@@ -311,9 +273,10 @@ public final class HistoryOperator {
     /** {@code changeSetId} is null if nothing has changed. */
     public record Rewound(Rewind plan, @Nullable String changeSetId) {}
 
-    private CompletionStage<Rewound> rewind(Origin origin, int attempts, Function<WriteContext, Rewind> planner) {
+    private CompletionStage<Rewound> rewind(
+            Supplier<WriteContext> contexts, int attempts, Function<WriteContext, Rewind> planner) {
         return log.whenCurrent(() -> {
-            WriteContext context = context(origin);
+            WriteContext context = contexts.get();
             Rewind plan = planner.apply(context);
             if (plan.steps().isEmpty()) {
                 return CompletableFuture.completedFuture(new Rewound(plan, null));
@@ -329,7 +292,7 @@ public final class HistoryOperator {
                             "namespace " + plan.namespace()
                                     + ": changed by other writes (expected: a pause in them; nothing was taken back)");
                 }
-                return rewind(origin, attempts - 1, planner);
+                return rewind(contexts, attempts - 1, planner);
             });
         });
     }

@@ -109,6 +109,9 @@ public sealed interface RegistryEvent {
     /** A configuration entry was published or removed. */
     record ConfigChanged(ConfigChange change) implements RegistryEvent {}
 
+    /** A command forced the listeners of these entries to refresh. It precedes that command's {@link ConfigChanged}. */
+    record RefreshForced(List<ConfigChange> changes) implements RegistryEvent {}
+
     /**
      * This node completed an operator's request.
      *

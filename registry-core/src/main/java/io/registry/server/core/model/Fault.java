@@ -47,8 +47,6 @@ public enum Fault {
 
     // Changes of entries
     DOTS_AS_NAME,
-    ROLLBACK_OVERTAKEN,
-    ROLLBACK_UNFINISHED,
 
     // The cluster
     NOT_WRITTEN,
@@ -125,13 +123,10 @@ public enum Fault {
     CHANGED_SINCE_SET("entries"),
 
     // Warnings of a rollback
-    ONE_WRITE("entries"),
+    NOT_HEALED("entries"),
     CANNOT_HEAL_ENCRYPTED,
     CANNOT_HEAL_FORMAT,
     CANNOT_HEAL_DELETION,
-    CANNOT_HEAL_REWIND,
-    LISTENERS_UNKNOWN("member"),
-    UNCONFIRMED,
 
     // Archives
     NO_ZIP,
@@ -165,7 +160,6 @@ public enum Fault {
     FALSE_SPACE("code"),
     LOOKALIKE("character", "code"),
     BAD_TEXT,
-    TOO_MANY_ROLLBACKS,
     SLOW_DISK,
 
     // Messages that the server gives to versions

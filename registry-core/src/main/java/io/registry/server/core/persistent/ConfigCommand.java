@@ -6,6 +6,7 @@ import io.registry.server.core.model.config.ConfigHistory;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigTexts;
 import io.registry.server.core.model.config.ConfigVersion;
+import io.registry.server.core.model.config.ForcedRefresh;
 import io.registry.server.core.model.config.GrayRelease;
 import io.registry.server.core.model.config.GrayReleases;
 import io.registry.server.core.model.config.GrayRule;
@@ -32,6 +33,17 @@ public sealed interface ConfigCommand extends PersistentCommand {
     /** A command that records versions in the history. */
     sealed interface Versioned extends ConfigCommand {
         WriteContext context();
+
+        @Override
+        default int featureLevel() {
+            return context().refresh() == ForcedRefresh.NONE ? FeatureLevel.BASELINE : FeatureLevel.VERSION_2_1;
+        }
+
+        /** A forced refresh reaches the members even if the content is stored already. */
+        @Override
+        default boolean isSkippedWithoutEffect() {
+            return context().refresh() == ForcedRefresh.NONE;
+        }
     }
 
     /** A change of one entry, or of its gray releases. */
@@ -116,7 +128,7 @@ public sealed interface ConfigCommand extends PersistentCommand {
         }
     }
 
-    /** Stores the entry of one of its versions again, and records a version. */
+    /** Stores the entry of one of its versions again, and records a version. Only 2.0.0 and earlier releases propose it. */
     record RollBackConfig(ConfigKey key, long versionId, Precondition.Exact condition, WriteContext context)
             implements OfEntry {
         @Override
@@ -259,7 +271,7 @@ public sealed interface ConfigCommand extends PersistentCommand {
                 return editor.absent();
             }
             return condition.holdsFor(release.entry())
-                    ? editor.changeGray(key, name, null, context)
+                    ? editor.forceRefresh(editor.changeGray(key, name, null, context), List.of(key), context)
                     : editor.conflict();
         }
     }

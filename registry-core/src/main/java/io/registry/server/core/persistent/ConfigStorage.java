@@ -10,6 +10,7 @@ import io.registry.server.core.model.config.ConfigEdit;
 import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigVersion;
+import io.registry.server.core.model.config.ForcedRefresh;
 import io.registry.server.core.model.config.GrayRelease;
 import io.registry.server.core.model.config.GrayReleases;
 import io.registry.server.core.model.config.GrayRule;
@@ -326,6 +327,8 @@ public final class ConfigStorage {
             List.of(GrayRule.Kind.ADDRESSES, GrayRule.Kind.LABELS, GrayRule.Kind.PERCENT);
     private static final List<HistoryRules> RULES =
             List.of(HistoryRules.LEVEL_3, HistoryRules.LEVEL_5, HistoryRules.LEVEL_12, HistoryRules.LEVEL_13);
+    private static final List<ForcedRefresh> REFRESHES =
+            List.of(ForcedRefresh.NONE, ForcedRefresh.CONTENTS, ForcedRefresh.ALL);
 
     private ConfigStorage() {}
 
@@ -462,6 +465,7 @@ public final class ConfigStorage {
                 .setBytesMax(context.bytesMax())
                 .setRules(toMessage(context.rules()))
                 .setMessage(context.message())
+                .setRefresh(REFRESHES.indexOf(context.refresh()))
                 .build();
     }
 
@@ -474,7 +478,8 @@ public final class ConfigStorage {
                 context.getVersionsMax(),
                 context.getBytesMax(),
                 rules(context.getRules()),
-                context.getMessage());
+                context.getMessage(),
+                Messages.constant("forced refresh", REFRESHES, context.getRefresh()));
     }
 
     private static int toMessage(HistoryRules rules) {

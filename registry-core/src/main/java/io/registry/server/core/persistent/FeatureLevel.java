@@ -41,9 +41,14 @@ public final class FeatureLevel {
      * @param state a current one; a new cluster that has yet to store its level passes
      */
     public static void require(PersistentState state, int needed, String what) {
-        if (isStored(state) && needed > Math.max(BASELINE, of(state))) {
+        if (!allows(state, needed)) {
             throw Fault.NOT_FINALIZED.error(ErrorCode.ILLEGAL_STATE, lacking(what, needed, of(state)));
         }
+    }
+
+    /** Returns whether {@link #require} passes. */
+    public static boolean allows(PersistentState state, int needed) {
+        return !isStored(state) || needed <= Math.max(BASELINE, of(state));
     }
 
     /** Says that something needs a higher level than the cluster has, and what to do. */

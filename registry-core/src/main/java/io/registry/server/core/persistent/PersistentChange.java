@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param overrides the targets of the only affected overrides; null if any override and any instance may be affected
  * @param restored whether the change was committed earlier and this member is replaying it
  * @param configs the affected configuration entries
+ * @param refreshes the entries whose refresh the command forces; none in a replay, which must not force it again
  */
 public record PersistentChange(
         @Nullable ServiceKey service,
@@ -23,6 +24,7 @@ public record PersistentChange(
         @Nullable List<OverrideTarget> overrides,
         boolean restored,
         List<ConfigChange> configs,
+        List<ConfigChange> refreshes,
         Cause cause) {
 
     /** What tells some changes from the others. */
@@ -40,15 +42,19 @@ public record PersistentChange(
     /** A change of one instance, or of anything in the service if {@code address} is null. */
     public PersistentChange(
             @Nullable ServiceKey service, PersistentState.@Nullable Service after, @Nullable String address) {
-        this(service, after, address, address == null ? null : List.of(), false, List.of(), Cause.OTHER);
+        this(service, after, address, address == null ? null : List.of(), false, List.of(), List.of(), Cause.OTHER);
     }
 
     public PersistentChange asRestored() {
-        return new PersistentChange(service, after, address, overrides, true, configs, cause);
+        return new PersistentChange(service, after, address, overrides, true, configs, List.of(), cause);
     }
 
     PersistentChange because(Cause given) {
-        return new PersistentChange(service, after, address, overrides, restored, configs, given);
+        return new PersistentChange(service, after, address, overrides, restored, configs, refreshes, given);
+    }
+
+    PersistentChange refreshing(List<ConfigChange> forced) {
+        return new PersistentChange(service, after, address, overrides, restored, configs, forced, cause);
     }
 
     static PersistentChange of(ConfigChange change) {
@@ -56,6 +62,6 @@ public record PersistentChange(
     }
 
     static PersistentChange of(List<ConfigChange> changes) {
-        return new PersistentChange(null, null, null, null, false, changes, Cause.OTHER);
+        return new PersistentChange(null, null, null, null, false, changes, List.of(), Cause.OTHER);
     }
 }

@@ -23,6 +23,7 @@ import io.registry.server.core.model.naming.InstanceOverride;
 import io.registry.server.core.model.naming.OverrideTarget;
 import io.registry.server.core.model.naming.ServiceMetadata;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -113,7 +114,14 @@ final class StateEditor {
     /** Returns a change of the service's settings, and of the overrides edited so far. */
     PersistentChange serviceChange(ServiceKey key) {
         return new PersistentChange(
-                key, state.services().get(key), null, editedOverrides, false, List.of(), PersistentChange.Cause.OTHER);
+                key,
+                state.services().get(key),
+                null,
+                editedOverrides,
+                false,
+                List.of(),
+                List.of(),
+                PersistentChange.Cause.OTHER);
     }
 
     PersistentChange setInstance(ServiceKey key, String address, @Nullable Instance instance) {
@@ -223,7 +231,15 @@ final class StateEditor {
         List<ConfigChange> changes = new ArrayList<>();
         contents.forEach((key, content) ->
                 changes.addAll(changeConfig(key, content, context).configs()));
-        return PersistentChange.of(changes);
+        return forceRefresh(PersistentChange.of(changes), contents.keySet(), context);
+    }
+
+    /** Adds to a change those of its entries whose refresh the command forces, whether or not it has altered them. */
+    PersistentChange forceRefresh(PersistentChange change, Collection<ConfigKey> keys, WriteContext context) {
+        return change.refreshing(keys.stream()
+                .filter(key -> context.refresh().covers(state.configuration().get(key)))
+                .map(key -> new ConfigChange(initial.texts(key), state.texts(key)))
+                .toList());
     }
 
     private boolean alters(ConfigKey key, @Nullable ConfigEntry content) {

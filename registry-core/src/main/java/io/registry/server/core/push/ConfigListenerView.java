@@ -25,7 +25,6 @@ public record ConfigListenerView(
         ListenerOutcome outcome,
         String receivedMd5) {
     private static final int MD5_LENGTH = 32;
-    private static final String OWN_CLIENT = "Registry-Java-Client:";
 
     /** Bounds and sanitizes the strings that the client chose. */
     public ConfigListenerView {
@@ -52,10 +51,10 @@ public record ConfigListenerView(
 
     /** Returns whether only its reads can tell how it fares. No version of our own client retries. */
     boolean isInferred() {
-        return outcome.state() == ListenerState.RECEIVED && !claims.version().startsWith(OWN_CLIENT);
+        return outcome.state() == ListenerState.RECEIVED && !claims.isOurs();
     }
 
-    /** Returns whether it can report a text before its listeners have run, as nacos-client 2.0 to 2.2 does. */
+    /** Returns whether it can report a text before its listeners have run, as nacos-client 2.0 to 2.2 does. Only members of 2.0.0 ask, so this goes in 2.2.0. */
     public boolean confirmsEarly() {
         return Agents.isNacosJava(claims.version(), "2.0.0") && !Agents.isAtLeast(claims.version(), "2.3.0");
     }

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * content and listens again. A client that misses every notification catches up with its next listen request, some
  * minutes later.
  *
- * <p><b>Threading</b>: on the loop, except {@link #notifyWhen}, {@link #read},
+ * <p><b>Threading</b>: on the loop, except {@link #notifyWhen}, {@link #read}, {@link #heldMd5},
  * {@link #copies} and the methods that return a stage.
  */
 public final class ConfigListeners implements Consumer<RegistryEvent> {
@@ -184,6 +184,21 @@ public final class ConfigListeners implements Consumer<RegistryEvent> {
     private @Nullable Listener listener(ClientId client, ConfigKey key) {
         Subscribed subscribed = clients.get(client);
         return subscribed == null ? null : subscribed.entries.get(key);
+    }
+
+    /** Returns the MD5 with which a client has last listened to an entry; null if it does not listen to that. */
+    public @Nullable String heldMd5(ClientId client, ConfigKey key) {
+        Listener listener = listener(client, key);
+        return listener == null ? null : listener.view.md5();
+    }
+
+    /** Notifies the listeners of Nacos's clients that have a content with one of these MD5s. */
+    public void notifyHolders(ConfigKey key, Set<String> md5s) {
+        schedule(byKey.getOrDefault(key, Map.of()).values().stream()
+                .filter(listener -> listener.view.isInferred()
+                        && (md5s.contains(listener.view.md5())
+                                || md5s.contains(observed(listener).receivedMd5())))
+                .toList());
     }
 
     /** Notes that a client has read the text with this MD5, if it listens to the entry. Takes no turn of the loop. */

@@ -15,6 +15,7 @@ import io.registry.server.core.model.config.ConfigChange;
 import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigVersion;
+import io.registry.server.core.model.config.ForcedRefresh;
 import io.registry.server.core.model.config.Precondition;
 import io.registry.server.core.persistent.BoundedLog;
 import io.registry.server.core.persistent.CommandCodec;
@@ -212,7 +213,7 @@ class ChangeSetsTest {
     void theVersionsOfARewindFormAChangeSet() {
         write(Item.put(A, Precondition.ABSENT, draft("a")), Item.put(B, Precondition.ABSENT, draft("b")));
 
-        committed(configuration.history().rewind(ALICE, "", 0, null, true));
+        committed(configuration.history().rewind(ALICE, "", 0, null, true, ForcedRefresh.NONE));
 
         ChangeSetMark mark = store.state().history().versions(A).get(0).changeSet();
         assertThat(store.state()

@@ -12,8 +12,10 @@ import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigVersion;
+import io.registry.server.core.model.config.ForcedRefresh;
 import io.registry.server.core.model.config.GrayRule;
 import io.registry.server.core.model.config.Precondition;
+import io.registry.server.core.model.config.TwoWrites;
 import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.ConfigCommand;
 import io.registry.server.core.persistent.FeatureLevel;
@@ -109,7 +111,7 @@ class ConfigOperatorTest {
     void aRestoredEntryGoesBackToItsExactText() {
         write(configuration, "good - 1padded 2good later");
 
-        await(history.rollBack(ALICE, history.versions(KEY).get(1), Precondition.ANY, ""));
+        rollBack(configuration, history.versions(KEY).get(1), Precondition.ANY);
 
         assertThat(entry().text()).isEqualTo("good");
     }
@@ -121,7 +123,7 @@ class ConfigOperatorTest {
         ConfigOperator encrypting = operator(log, new Reversing());
         await(encrypting.publish(ALICE, key, text("later"), Precondition.ANY));
 
-        await(encrypting.history().rollBack(ALICE, history.versions(key).get(0), Precondition.ANY, ""));
+        rollBack(encrypting, history.versions(key).get(0), Precondition.ANY);
 
         assertThat(Objects.requireNonNull(configuration.get(key)).text()).isEqualTo("terces");
     }
@@ -139,7 +141,7 @@ class ConfigOperatorTest {
         List.of(key, KEY, added)
                 .forEach(each -> await(encrypting.publish(ALICE, each, text("later"), Precondition.ANY)));
 
-        await(encrypting.history().rewind(ALICE, "", then, null, true));
+        await(encrypting.history().rewind(ALICE, "", then, null, true, ForcedRefresh.NONE));
 
         assertThat(configuration.all().values()).map(ConfigEntry::text).containsExactly("good", "terces");
     }
@@ -175,7 +177,7 @@ class ConfigOperatorTest {
         await(member.publish(
                 ALICE, new ConfigKey("", "mapping", "com.example.Orders"), text("orders"), Precondition.ANY));
 
-        await(member.history().rewind(ALICE, "", between, null, true));
+        await(member.history().rewind(ALICE, "", between, null, true, ForcedRefresh.NONE));
 
         assertThat(entry().text()).isEqualTo("good");
         assertThat(member.all()).hasSize(2);
@@ -188,7 +190,7 @@ class ConfigOperatorTest {
         for (String write : writes.split(" ", -1)) {
             time.advance(Duration.ofSeconds(1));
             String text = write.replaceFirst("^[12]", "");
-            String message = text.equals(write) ? "" : Heal.message(write.charAt(0) - '0', "");
+            String message = text.equals(write) ? "" : write.startsWith("1") ? TwoWrites.FIRST : TwoWrites.SECOND;
             Draft draft = text(text.replace("P", "registry-rollback: ")).withMessage(message);
             await(
                     text.equals("-")
@@ -206,10 +208,10 @@ class ConfigOperatorTest {
 
         assertThatThrownBy(() -> history.restorable(new ConfigKey("other", "G", "a"), version))
                 .hasMessageContaining("version: " + version);
-        assertThatThrownBy(() -> await(history.rollBack(
-                        ALICE, history.restorable(KEY, version), new Precondition.Md5(before.md5()), "")))
-                .hasMessageContaining(WriteChecks.CAS_FAILED);
-        await(history.rollBack(ALICE, history.restorable(KEY, version), Precondition.ABSENT, ""));
+        assertThat(rollBack(configuration, history.restorable(KEY, version), Precondition.of(before))
+                        .isRefused())
+                .isTrue();
+        rollBack(configuration, history.restorable(KEY, version), Precondition.ABSENT);
 
         assertThat(entry()).usingRecursiveComparison().ignoringFields("writeId").isEqualTo(before);
         assertThat(history.deleted("")).isEmpty();
@@ -220,12 +222,12 @@ class ConfigOperatorTest {
         long before = time.wallMillis() - 1;
         publish(text("one"), "");
 
-        assertThatThrownBy(() -> await(history.rewind(ALICE, "", before, null, false)))
+        assertThatThrownBy(() -> await(history.rewind(ALICE, "", before, null, false, ForcedRefresh.NONE)))
                 .hasMessageContaining("incomplete");
-        assertThatThrownBy(() -> await(history.rewind(ALICE, "", before, "old", true)))
+        assertThatThrownBy(() -> await(history.rewind(ALICE, "", before, "old", true, ForcedRefresh.NONE)))
                 .hasMessageContaining("token: old");
         assertThat(await(history.rewind(
-                                ALICE, "", before, history.preview("", before).token(), true))
+                                ALICE, "", before, history.preview("", before).token(), true, ForcedRefresh.NONE))
                         .plan()
                         .steps())
                 .extracting(Rewind.Step::action)
@@ -367,6 +369,11 @@ class ConfigOperatorTest {
                 new ConfigLimits(2 << 20, 10, new ConfigLimits.History(versions, Duration.ofHours(1), 1 << 20)),
                 TextCheck.NONE,
                 null);
+    }
+
+    private ChangeSet.Result rollBack(ConfigOperator member, ConfigVersion version, Precondition condition) {
+        ChangeSet set = new ChangeSet(List.of(ChangeSet.Item.restore(condition, version)), "");
+        return await(member.changeSets().apply(member.changeSets().check(ALICE, set)));
     }
 
     private static GrayRule percent(String name) {

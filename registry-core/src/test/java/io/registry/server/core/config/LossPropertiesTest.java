@@ -9,6 +9,7 @@ import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.model.config.ConfigChange;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigTexts;
+import io.registry.server.core.model.config.ForcedRefresh;
 import io.registry.server.core.model.config.GrayClient;
 import io.registry.server.core.model.config.GrayRule;
 import io.registry.server.core.model.config.Losses;
@@ -379,7 +380,7 @@ class LossPropertiesTest {
 
         void stopRelease(ConfigKey key) {
             if (!store.state().gray().of(key).isEmpty()) {
-                await(operator.gray().stop(OPERATOR, key, CANARY.name(), Precondition.ANY, ""));
+                await(operator.gray().stop(OPERATOR, key, CANARY.name(), Precondition.ANY, "", ForcedRefresh.NONE));
             }
         }
 

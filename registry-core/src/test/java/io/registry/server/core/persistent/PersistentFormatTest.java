@@ -16,6 +16,7 @@ import io.registry.server.core.model.config.ConfigEdit;
 import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigVersion;
+import io.registry.server.core.model.config.ForcedRefresh;
 import io.registry.server.core.model.config.GrayRelease;
 import io.registry.server.core.model.config.GrayRule;
 import io.registry.server.core.model.config.HistoryRules;
@@ -347,6 +348,16 @@ class PersistentFormatTest {
 
             assertThat(CommandCodec.decode(ByteBuffer.wrap(bytes))).isEqualTo(command);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"CONTENTS", "ALL"})
+    void aForcedRefreshKeepsItsBytesAndItsLevel(ForcedRefresh refresh) throws IOException {
+        var command = new ConfigCommand.RewindNamespace("dev", 28, "token", CONTEXT.forcing(refresh));
+        byte[] bytes = Golden.verified("command.RewindNamespace.refresh" + refresh, CommandCodec.encode(command));
+
+        assertThat(CommandCodec.decode(ByteBuffer.wrap(bytes))).isEqualTo(command);
+        assertThat(command.featureLevel()).isEqualTo(15);
     }
 
     @Test

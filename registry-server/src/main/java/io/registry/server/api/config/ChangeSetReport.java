@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** The answer to a change set, or to its check. Only one that heals has the fields of {@link Healing.Writes}. */
+/** The answer to a change set, or to its check. Only one that heals has the fields of {@link HealingWrites}. */
 record ChangeSetReport(
         @Nullable String id,
         List<Row> entries,

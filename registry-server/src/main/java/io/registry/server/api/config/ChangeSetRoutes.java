@@ -66,11 +66,11 @@ final class ChangeSetRoutes {
 
     record ChangeSetLimits(int entries, int bytes) {}
 
-    private final SetRollbacks rollbacks;
+    private final RollbackCalls rollbacks;
     private final ChangeSetCalls changeSets;
     private final ConfigOperator configuration;
 
-    ChangeSetRoutes(SetRollbacks rollbacks) {
+    ChangeSetRoutes(RollbackCalls rollbacks) {
         this.rollbacks = rollbacks;
         this.changeSets = rollbacks.changeSets();
         this.configuration = changeSets.calls().configuration();
@@ -78,7 +78,7 @@ final class ChangeSetRoutes {
 
     void addTo(Routes routes) {
         routes.under("/v3/admin/cs/config/changes", Access.PER_ITEM)
-                .post("", applyOperation().params(Rollbacks.HEAL))
+                .post("", applyOperation().params(RollbackCalls.HEAL))
                 .post("/check", checkOperation())
                 .with(Access.ANY_USER)
                 .get("/limits", limitsOperation().costing(Cost.SMALL));
@@ -102,7 +102,7 @@ final class ChangeSetRoutes {
 
     private Response apply(HttpCall call) {
         ChangeSet set = read(call, Rule.OPERATE, true);
-        Heal heal = call.params().get(Rollbacks.HEAL);
+        Heal heal = call.params().get(RollbackCalls.HEAL);
         ChangeSets.Checked checked = configuration
                 .checks()
                 .admit(
@@ -111,7 +111,7 @@ final class ChangeSetRoutes {
                                 .toList(),
                         () -> changeSets.check(call, set, Rule.OPERATE));
         if (heal != null) {
-            return rollbacks.apply(call, heal, set, checked, true);
+            return rollbacks.apply(call, heal, checked);
         }
         return ChangeSetReport.response(
                 call.await(changeSets.apply(checked, changeSets.calls().auditor(call))));

@@ -14,6 +14,7 @@ import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigTexts;
+import io.registry.server.core.model.config.GrayClient;
 import io.registry.server.core.model.config.GrayRelease;
 import io.registry.server.core.model.config.GrayRule;
 import io.registry.server.core.model.config.Precondition;
@@ -187,7 +188,13 @@ final class ConfigCalls {
 
     /** Returns the text that the caller gets as a client; null if there is none. */
     ConfigTexts.@Nullable Served serve(HttpCall call) {
-        return configuration.serve(call.params().get(ConfigParams.KEY), HttpClaims.of(call, tag(call)));
+        ConfigKey key = call.params().get(ConfigParams.KEY);
+        GrayClient client = HttpClaims.of(call, tag(call));
+        ConfigTexts.Served stored = configuration.serve(key, client);
+        // The read that follows a long poll may reach any member. Nacos's SDKs name their version, and scripts do not.
+        return call.header("Client-Version").isEmpty()
+                ? stored
+                : configuration.refreshes().due(key, client, null, stored);
     }
 
     private static String tag(HttpCall call) {

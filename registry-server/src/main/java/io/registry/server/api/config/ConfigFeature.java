@@ -2,6 +2,7 @@ package io.registry.server.api.config;
 
 import io.registry.server.core.config.HistoryExpiry;
 import io.registry.server.core.config.RecoveryTimer;
+import io.registry.server.core.config.Rollbacks;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.member.MajorityClock;
 import io.registry.server.core.member.Problem;
@@ -45,20 +46,21 @@ public final class ConfigFeature implements Feature {
     @Override
     public void routes(Routes routes) {
         ConfigCalls calls = new ConfigCalls(node.configuration(), node.audit());
-        Healing healing = new Healing(listeners::ask, node.threads().scheduler("registry-rollbacks", 2));
-        Rollbacks rollbacks = new Rollbacks(calls, healing);
+        RollbackCalls rollbacks = new RollbackCalls(
+                new ChangeSetCalls(calls, node.policy()),
+                new Rollbacks(node.core().local().store(), node.configuration()),
+                listeners::ofNacosClients);
         new ConfigRoutes(calls, rollbacks, polls, longTexts, node.policy(), node.nanos()).addTo(routes);
         listeners.addTo(routes);
         new LostRoutes(node.configuration(), node.policy()).addTo(routes);
         new CheckRoutes(node.configuration()).addTo(routes);
-        SetRollbacks sets = new SetRollbacks(new ChangeSetCalls(calls, node.policy()), rollbacks, healing);
-        new ChangeSetRoutes(sets).addTo(routes);
-        new UndoRoutes(sets).addTo(routes);
+        new ChangeSetRoutes(rollbacks).addTo(routes);
+        new UndoRoutes(rollbacks).addTo(routes);
         new ReadRoutes(node.configuration(), node.policy(), longTexts).addTo(routes);
         new SyntaxRoutes(node.nanos(), node.configuration().textBytesMax()).addTo(routes);
         new VersionRoutes(node.configuration(), longTexts, node.policy()).addTo(routes);
         new HistoryImportRoutes(calls).addTo(routes);
-        new RollbackRoutes(calls, rollbacks, healing, node.policy()).addTo(routes);
+        new RollbackRoutes(calls, rollbacks, node.policy()).addTo(routes);
     }
 
     @Override
@@ -69,6 +71,12 @@ public final class ConfigFeature implements Feature {
 
     @Override
     public void onEvent(RegistryEvent event) {
+        if (event instanceof RegistryEvent.RefreshForced forced) {
+            node.configuration().refreshes().begin(forced.changes(), node.loop(), (key, md5s) -> {
+                node.core().configListeners().notifyHolders(key, md5s);
+                polls.notifyHolders(key, md5s);
+            });
+        }
         polls.accept(event);
     }
 

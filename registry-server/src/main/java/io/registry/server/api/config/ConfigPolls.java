@@ -348,6 +348,16 @@ final class ConfigPolls implements LongPollHandler, ConfigListeners.Polls, Consu
         }
     }
 
+    /** Ends the polls that have a content with one of these MD5s. Call it on the loop. */
+    void notifyHolders(ConfigKey key, Set<String> md5s) {
+        notifyPolls(
+                key,
+                byKey.getOrDefault(key, Set.of()).stream()
+                        .filter(poll -> md5s.contains(poll.md5(key)))
+                        .toArray(Poll[]::new),
+                0);
+    }
+
     @Override
     public ConfigListeners.Listing list(ConfigKey key, int max) {
         List<Poll> polls = List.copyOf(byKey.getOrDefault(key, Set.of()));

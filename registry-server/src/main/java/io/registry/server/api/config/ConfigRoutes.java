@@ -38,11 +38,11 @@ final class ConfigRoutes {
     private final ArchiveOperations archives;
     private final GrayRoutes gray;
     private final ConfigPolls polls;
-    private final Rollbacks rollbacks;
+    private final RollbackCalls rollbacks;
 
     ConfigRoutes(
             ConfigCalls calls,
-            Rollbacks rollbacks,
+            RollbackCalls rollbacks,
             ConfigPolls polls,
             LongTexts longTexts,
             AccessPolicy policy,
@@ -61,8 +61,8 @@ final class ConfigRoutes {
 
     void addTo(Routes routes) {
         addV1(routes);
-        Operation publish = Rollbacks.offer(entries.publishOperation(), rollbacks::publish);
-        Operation remove = Rollbacks.offer(entries.removeOperation(), rollbacks::remove);
+        Operation publish = RollbackCalls.offer(entries.publishOperation(), rollbacks::publish);
+        Operation remove = RollbackCalls.offer(entries.removeOperation(), rollbacks::remove);
         routes.under("/v2/cs/config", READ)
                 .get("", entries.readV2Operation())
                 .with(WRITE)
@@ -97,9 +97,9 @@ final class ConfigRoutes {
                 .with(READ)
                 .get("/configs/catalog", entries.catalogOperation().costing(Cost.SMALL))
                 .with(V1ConfigOperations.POST_ACCESS)
-                .post("/configs", Rollbacks.refuse(v1.postOperation()))
+                .post("/configs", RollbackCalls.refuse(v1.postOperation()))
                 .with(V1ConfigOperations.DELETE_ACCESS)
-                .delete("/configs", Rollbacks.refuse(v1.deleteOperation()))
+                .delete("/configs", RollbackCalls.refuse(v1.deleteOperation()))
                 .with(Access.PER_ITEM)
                 .post("/configs/listener", polls.operation())
                 .with(Access.OPEN)
@@ -120,7 +120,7 @@ final class ConfigRoutes {
                 .with(LIST)
                 .get("/grep", texts.operation());
         routes.under(List.of(ADMIN + "/batch", CONSOLE + "/batchDelete"), Access.PER_ITEM)
-                .delete("", Rollbacks.refuse(lists.removeByIdsOperation()));
+                .delete("", RollbackCalls.refuse(lists.removeByIdsOperation()));
         routes.under(ADMIN, Access.PER_ITEM)
                 .post("/clone", lists.adminCloneOperation().costing(Cost.SCAN))
                 .post("/clone/preview", lists.previewCloneOperation().costing(Cost.SCAN));

@@ -56,11 +56,11 @@ final class GrayRoutes {
 
     private final ConfigCalls calls;
     private final ConfigOperator configuration;
-    private final Rollbacks rollbacks;
+    private final RollbackCalls rollbacks;
     private final LongTexts longTexts;
     private final AccessPolicy policy;
 
-    GrayRoutes(ConfigCalls calls, Rollbacks rollbacks, LongTexts longTexts, AccessPolicy policy) {
+    GrayRoutes(ConfigCalls calls, RollbackCalls rollbacks, LongTexts longTexts, AccessPolicy policy) {
         this.policy = policy;
         this.calls = calls;
         this.rollbacks = rollbacks;
@@ -76,11 +76,11 @@ final class GrayRoutes {
                 .with(WRITE)
                 .put("", putOperation())
                 .post("", new NacosGrayPublication(calls).operation())
-                .delete("", Rollbacks.healing(stopOperation()))
+                .delete("", RollbackCalls.healing(stopOperation()))
                 .post("/promote", promoteOperation());
         routes.under(ConfigRoutes.ADMIN, READ).get("/beta", betaOperation(Absence.ADMIN));
         routes.under(ConfigRoutes.CONSOLE, READ).get("/beta", betaOperation(Absence.CONSOLE));
-        routes.under(ConfigRoutes.V3, WRITE).delete("/beta", Rollbacks.refuse(stopBetaOperation()));
+        routes.under(ConfigRoutes.V3, WRITE).delete("/beta", RollbackCalls.refuse(stopBetaOperation()));
     }
 
     private Operation readOperation() {

@@ -11,6 +11,7 @@ import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.core.member.MemberResult;
 import io.registry.server.core.member.Members;
 import io.registry.server.core.member.PeerCall;
+import io.registry.server.core.member.PeerCallException;
 import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.GrayClient;
@@ -35,6 +36,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -140,9 +143,20 @@ final class ListenerQueries {
                 .get("", ofAddressV3Operation());
     }
 
-    /** Asks all members, and does not block. */
-    CompletableFuture<List<MemberResult<Found>>> ask(List<ConfigKey> keys) {
-        return members.askAll(OF_ENTRIES, new Entries(keys));
+    /** Asks all members which entries a Nacos client listens to, or one that is retrying. A silent member may have any. */
+    CompletableFuture<Predicate<ConfigKey>> ofNacosClients(List<ConfigKey> keys, boolean retrying) {
+        return members.askAll(OF_ENTRIES, new Entries(keys)).thenApply(results -> {
+            if (results.stream().anyMatch(each -> each.value() == null && !PeerCallException.isDown(each.failure()))) {
+                return key -> true;
+            }
+            Set<ConfigKey> listened = results.stream()
+                    .flatMap(each -> Stream.ofNullable(each.value()))
+                    .flatMap(found -> found.listeners().stream())
+                    .filter(each -> retrying ? each.refresh() == Refresh.RETRYING : each.refresh() != Refresh.QUIET)
+                    .map(Listener::key)
+                    .collect(Collectors.toSet());
+            return listened::contains;
+        });
     }
 
     private Operation unlistenedOperation() {

@@ -5,8 +5,9 @@ import io.registry.api.error.RegistryException;
 import io.registry.server.audit.WriteOutcomes;
 import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.Resource;
+import io.registry.server.core.config.Heal;
 import io.registry.server.core.config.HistoryOperator;
-import io.registry.server.core.event.Failures;
+import io.registry.server.core.config.Rollbacks;
 import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigVersion;
@@ -78,27 +79,25 @@ final class RollbackRoutes {
 
     private final HistoryOperator history;
     private final ConfigCalls calls;
-    private final Rollbacks rollbacks;
-    private final Healing healing;
+    private final RollbackCalls rollbacks;
     private final AccessPolicy policy;
 
-    RollbackRoutes(ConfigCalls calls, Rollbacks rollbacks, Healing healing, AccessPolicy policy) {
+    RollbackRoutes(ConfigCalls calls, RollbackCalls rollbacks, AccessPolicy policy) {
         this.policy = policy;
         this.history = calls.configuration().history();
         this.calls = calls;
         this.rollbacks = rollbacks;
-        this.healing = healing;
     }
 
     void addTo(Routes routes) {
         routes.under("/v3/admin/cs/history", Access.configure(ConfigParams.ENTRY))
-                .post("/rollback", Rollbacks.healing(rollBackOperation()))
+                .post("/rollback", RollbackCalls.healing(rollBackOperation()))
                 .with(Access.browse(ConfigParams.ALL_ENTRIES))
                 .get("/deleted", deletedOperation(), Watch.LOCAL)
                 .with(Access.inspect(REWOUND))
                 .get("/rewind", previewOperation())
                 .with(Access.configure(REWOUND))
-                .post("/rewind", Rollbacks.refuse(rewindOperation()))
+                .post("/rewind", rewindOperation())
                 .with(Access.ADMINISTER.audited(Audit.BY_HANDLER))
                 .delete("", purgeOperation());
     }
@@ -171,7 +170,7 @@ final class RollbackRoutes {
 
     private Operation rewindOperation() {
         return Operation.of(
-                        "Takes all entries of a namespace back to a point in time, atomically.",
+                        "Takes all entries of a namespace back to a point in time, atomically, and heals.",
                         withConflicts(this::rewind))
                 .costing(Cost.SCAN)
                 .params(NAMESPACE, AT, TOKEN, EVEN_IF_INCOMPLETE)
@@ -184,22 +183,20 @@ final class RollbackRoutes {
         String namespace = params.get(NAMESPACE);
         long at = params.get(AT);
         Consumer<String> auditor = calls.auditor(call);
-        // Afterwards, the long polls of these entries would have ended.
         call.await(calls.configuration().catchUp());
-        Fault.Note warning = healing.unhealed(
+        Rollbacks.RefreshPlan plan = rollbacks.refresh(
                 call,
+                Heal.ALWAYS,
                 history.preview(namespace, at).steps().stream()
-                        .map(Rewind.Step::key)
-                        .toList(),
-                Fault.CANNOT_HEAL_REWIND.note(
-                        "a rewind does not heal; for such a client, roll its entry back to the same version"));
-        CompletionStage<HistoryOperator.Rewound> write =
-                history.rewind(call.origin(), namespace, at, params.get(TOKEN), params.get(EVEN_IF_INCOMPLETE));
+                        .map(step -> new Rollbacks.Transition(step.key(), step.current(), step.target()))
+                        .toList());
+        CompletionStage<HistoryOperator.Rewound> write = history.rewind(
+                call.origin(), namespace, at, params.get(TOKEN), params.get(EVEN_IF_INCOMPLETE), plan.refresh());
         CompletionStage<RewindReport> report = WriteOutcomes.audited(
                         write, "namespaceId=" + namespace + " atMillis=" + at, auditor)
                 .thenApply(done -> {
                     done.plan().steps().forEach(step -> auditor.accept(detail(step)));
-                    return RewindReport.done(done, history.grayReleasesAfter(done.plan()), warning);
+                    return RewindReport.done(done, history.grayReleasesAfter(done.plan()), plan.warning());
                 });
         return RecordJson.success(call.await(report));
     }
@@ -215,19 +212,12 @@ final class RollbackRoutes {
             try {
                 return write.handle(call);
             } catch (RegistryException e) {
-                return conflictOrThrow(e);
+                if (e.code() != ErrorCode.ILLEGAL_STATE) {
+                    throw e;
+                }
+                return ResultBody.error(409, ResultBody.Code.CONFLICT, e.getMessage())
+                        .because(Fault.of(e));
             }
         };
-    }
-
-    static Response conflictOrThrow(Throwable failure) {
-        if (!(Failures.cause(failure) instanceof RegistryException refusal)) {
-            throw new IllegalStateException("a write failed", failure);
-        }
-        if (refusal.code() != ErrorCode.ILLEGAL_STATE) {
-            throw refusal;
-        }
-        return ResultBody.error(409, ResultBody.Code.CONFLICT, refusal.getMessage())
-                .because(Fault.of(refusal));
     }
 }

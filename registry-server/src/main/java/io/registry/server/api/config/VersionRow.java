@@ -3,6 +3,7 @@ package io.registry.server.api.config;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.registry.api.model.ServiceKey;
 import io.registry.proto.json.Utf8Json;
+import io.registry.server.core.config.Rollbacks;
 import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.config.ChangeSetMark;
 import io.registry.server.core.model.config.ConfigEntry;
@@ -72,8 +73,8 @@ record VersionRow(
             return (message.startsWith(TwoWrites.FIRST) ? Fault.FIRST_WRITE : Fault.SECOND_WRITE)
                     .note(parts.length > 1 ? parts[1] : "");
         }
-        return message.matches(UndoRoutes.UNDO_OF + "[0-9a-f]{16}")
-                ? Fault.UNDO_OF.note("", message.substring(UndoRoutes.UNDO_OF.length()))
+        return message.matches(Rollbacks.UNDO_OF + "[0-9a-f]{16}")
+                ? Fault.UNDO_OF.note("", message.substring(Rollbacks.UNDO_OF.length()))
                 : null;
     }
 

@@ -9,7 +9,6 @@ import io.registry.server.core.config.Heal;
 import io.registry.server.core.config.WriteChecks;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.GrayRule;
-import io.registry.server.core.model.config.TwoWrites;
 import io.registry.server.http.EntryName;
 import io.registry.server.remote.Call;
 import io.registry.server.remote.ConfigClient;
@@ -44,11 +43,8 @@ record EntryStore(ConfigClient client, Terminal terminal, String message) {
 
     static final Duration PAUSE = Duration.ofMillis(300);
 
-    /** The server may wait 10 s between the two writes of a rollback. */
+    /** A member of 2.0.0 may wait 10 s between the two writes of a rollback. This goes in 2.2.0. */
     static final Duration ROLLBACK_MAX = Duration.ofSeconds(25);
-
-    private static final String UNFINISHED =
-            "its interim text stays, and the same command finishes the rollback, if it names the version";
 
     interface Read<T> {
         T get() throws RemoteException, InterruptedException;
@@ -215,49 +211,33 @@ record EntryStore(ConfigClient client, Terminal terminal, String message) {
             boolean conflict = failure.reason().equals(WriteChecks.CAS_FAILED);
             inDoubt |= failure.isInDoubt() && !conflict;
             if (!conflict && !mayPass(failure)) {
-                throw stopped(failure, inDoubt, heal);
+                throw stopped(failure, inDoubt);
             }
             Entry now;
             try {
                 now = release.isEmpty() ? read(key) : read(key, release);
             } catch (RemoteException e) {
-                throw stopped(e, inDoubt, heal);
+                throw stopped(e, inDoubt);
             }
             if (!Entry.isUntouched(before, now)) {
                 if (wanted.test(now)) {
                     return inDoubt;
                 }
-                if (heal != null && !conflict && isBetweenWrites(key)) {
-                    throw new CommandFailure(
-                            CommandFailure.ofCall(failure) + "; only one of two writes was made: " + UNFINISHED);
-                }
                 throw new CommandFailure("somebody else has changed it meanwhile, and it was left so"
                         + (inDoubt ? "; its history shows whether this change came first" : ""));
             }
             if (attempt == ATTEMPTS) {
-                throw stopped(failure, inDoubt, heal);
+                throw stopped(failure, inDoubt);
             }
             Workers.pause(PAUSE.multipliedBy(attempt));
         }
     }
 
-    private static CommandFailure stopped(RemoteException failure, boolean inDoubt, @Nullable Heal heal) {
-        String doubt = "; the change may have been made"
-                + (heal == Heal.ALWAYS ? ", or only one of two writes: then " + UNFINISHED : "");
-        return new CommandFailure(CommandFailure.ofCall(failure) + (inDoubt ? doubt : ""));
-    }
-
-    private boolean isBetweenWrites(ConfigKey key) throws RemoteException, InterruptedException {
-        return retrying(() -> client.versions(client.place(key))).stream()
-                .limit(1)
-                .anyMatch(last -> last.field("message").startsWith(TwoWrites.FIRST));
+    private static CommandFailure stopped(RemoteException failure, boolean inDoubt) {
+        return new CommandFailure(CommandFailure.ofCall(failure) + (inDoubt ? "; the change may have been made" : ""));
     }
 
     void report(String prefix, JsonNode result) {
-        if (result.path("writes").asInt(0) == 2) {
-            terminal.note(prefix
-                    + "made in two writes, since a Nacos client whose refresh has failed would ignore a single one");
-        }
         if (result.has("warning")) {
             terminal.note(prefix + Json.text(result, "warning"));
         }

@@ -301,7 +301,12 @@ final class ListenerWatch {
             return List.of();
         }
         Optional<Entry> last = store.latestChange(key);
-        String changeSet = last.map(version -> version.field("changeSetId")).orElse("");
+        // The update of one entry is a change set too, but a rollback names that entry.
+        String changeSet = last.filter(
+                        version -> version.json().path("changeSetEntries").asInt(0) > 1
+                                || !version.field("opType").startsWith("U"))
+                .map(version -> version.field("changeSetId"))
+                .orElse("");
         if (!changeSet.isEmpty()) {
             return List.of("config", "undo", changeSet);
         }

@@ -102,6 +102,9 @@ public final class RewindCommand extends ConfigCommand {
                 terminal.note("to undo the change: " + undo);
                 plan.put("undo", undo);
                 wait.goBackWith(undo);
+            } else if (done.has("changeSetId")) {
+                terminal.note("config undo takes back at most " + ChangeSet.ENTRIES_MAX
+                        + " entries; to undo the change, rewind to a time just before it");
             }
         }
         if (plan.has("grayCount")) {

@@ -5,7 +5,6 @@ import io.registry.server.cli.shell.Printable;
 import io.registry.server.cli.shell.Terminal;
 import io.registry.server.cli.shell.UsageError;
 import io.registry.server.core.model.config.ConfigKey;
-import io.registry.server.core.model.config.TwoWrites;
 import io.registry.server.remote.Entry;
 import java.io.IOException;
 import java.util.List;
@@ -79,10 +78,6 @@ public final class RollbackCommand extends EntryCommand {
         Entry latest = store.latestChange(key)
                 .orElseThrow(() -> new CommandFailure(
                         present == null ? noSuchEntry(key) : name + ": the history has no change to undo"));
-        // Undoing an unfinished rollback would bring back the bad text.
-        if (TwoWrites.isMarked(latest.field("message"))) {
-            throw new CommandFailure(name + ": the latest change is only a part of a rollback (expected: VERSION)");
-        }
         if (latest.isCreation()) {
             throw new CommandFailure(name + ": the latest change has created it (expected: "
                     + server.command(terminal, namespace, "config", "delete", name, "--heal") + ")");

@@ -138,7 +138,7 @@ public final class UndoCommand extends ConfigCommand {
                 }
                 boolean doubt = e.isInDoubt() || EntryStore.mayPass(e);
                 throw new CommandFailure(CommandFailure.ofCall(e)
-                        + (doubt ? "; the change may have been made, and the same command finishes it" : ""));
+                        + (doubt ? "; the change may have been made, and the command can be repeated" : ""));
             }
         }
         return made;

@@ -10,6 +10,7 @@ import io.registry.server.core.config.ConfigEvents;
 import io.registry.server.core.config.ConfigLimits;
 import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.core.config.Draft;
+import io.registry.server.core.config.Rollbacks;
 import io.registry.server.core.config.TextCheck;
 import io.registry.server.core.event.EventBus;
 import io.registry.server.core.event.Origin;
@@ -21,7 +22,6 @@ import io.registry.server.core.persistent.PersistentStore;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -81,11 +81,10 @@ final class ConfigFixture {
     /** Returns the routes of a member that nobody listens to. */
     ConfigRoutes routes(Consumer<? super RegistryEvent> audit) {
         ConfigCalls calls = new ConfigCalls(configuration, audit);
-        Rollbacks rollbacks = new Rollbacks(
-                calls,
-                new Healing(
-                        key -> CompletableFuture.completedFuture(List.of()),
-                        Executors.newSingleThreadScheduledExecutor()));
+        RollbackCalls rollbacks = new RollbackCalls(
+                new ChangeSetCalls(calls, policy()),
+                new Rollbacks(store, configuration),
+                (keys, retrying) -> CompletableFuture.completedFuture(key -> false));
         return new ConfigRoutes(calls, rollbacks, polls, new LongTexts(2 << 20, 1 << 20), policy(), () -> 0);
     }
 }

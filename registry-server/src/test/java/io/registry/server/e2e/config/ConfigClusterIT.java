@@ -13,8 +13,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -262,37 +260,6 @@ class ConfigClusterIT {
         });
 
         assertThat(polled.join().body()).as("[CFG-49, CFG-54]").isEqualTo("polled%02G%01\n");
-    }
-
-    @Test
-    @Tag("long")
-    void aRollbackNamesAMemberThatIsDownAndDoesNotWaitForIt() {
-        AtomicInteger texts = new AtomicInteger();
-        Supplier<Http.Response> goBack = () -> http(0).post(
-                        "/v3/admin/cs/config",
-                        "dataId",
-                        "down.yaml",
-                        "groupName",
-                        "G",
-                        "heal",
-                        "always",
-                        "content",
-                        "a: " + texts.incrementAndGet());
-        goBack.get().ok();
-
-        cluster.node(2).kill();
-        try {
-            Await.until(
-                    "one write is enough",
-                    Duration.ofMinutes(1),
-                    () -> goBack.get().body().contains("\"writes\":1"));
-
-            assertThat(goBack.get().ok())
-                    .contains("\"writes\":1", "the member " + cluster.node(2).address() + " does not answer");
-        } finally {
-            cluster.node(2).launch();
-            cluster.node(2).awaitReady();
-        }
     }
 
     @Test

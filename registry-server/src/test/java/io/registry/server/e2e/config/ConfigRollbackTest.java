@@ -128,21 +128,21 @@ class ConfigRollbackTest {
     }
 
     @Test
-    void theFirstWriteOfAnUndoingIsWholeAndBothAreOneChangeSet() {
+    void anUndoIsOneChangeSetAndWarnsOfTheListenersThatItCannotHeal() {
         commit("a.yaml=flag: true", "quiet.yaml=size: 1", "token=one");
         String moved = commit("a.yaml=size: 2", "quiet.yaml=flag: true", "token=two");
         try (ConfigClient listener = ConfigClient.on(server, "G")) {
             listen(listener, "a.yaml");
             listen(listener, "token");
-            var undoing = server.http().start("POST", HISTORY + "/undo", "namespaceId", namespace, "id", moved);
 
-            listener.awaitChange();
+            JsonNode done = undo("POST", moved).data();
+
+            assertThat(listener.query("a.yaml", "tenant", namespace).text("content"))
+                    .isEqualTo("\nflag: true");
             assertThat(List.of(text("a.yaml"), text("quiet.yaml"), text("token")))
-                    .containsExactly("\nflag: true", "size: 1", "one");
-            listen(listener, "a.yaml");
-
-            JsonNode done = undoing.join().data();
-            assertThat(done.path("warning").asString()).startsWith("G/token: made in one write");
+                    .containsExactly("flag: true", "size: 1", "one");
+            assertThat(done.path("warning").asString()).startsWith("G/token: ");
+            assertThat(done.path("fault").asString()).contains("not-healed", "cannot-heal-format");
             assertThat(done.findValuesAsString("md5")).containsExactly(md5("a.yaml"), md5("quiet.yaml"), md5("token"));
             assertThat(changes("a.yaml")).containsExactly("size: 2>flag: true", "flag: true>size: 2", ">flag: true");
             assertThat(List.of("a.yaml", "quiet.yaml", "token"))
@@ -177,11 +177,10 @@ class ConfigRollbackTest {
                                 "heal=always&ids="
                                         + data("GET", ENTRY, "dataId=a")
                                                 .path("id")
-                                                .asString()),
-                        send("POST", HISTORY + "/rewind", "heal=always&at=1")))
+                                                .asString())))
                 .allSatisfy(answer -> assertThat(answer.statusCode() + " " + answer.body())
                         .startsWith("400 ")
-                        .contains("'heal': always (expected: none, since this call writes once"));
+                        .contains("'heal': always (expected: none, since this call cannot heal"));
         assertThat(text("a")).isEqualTo("one");
     }
 

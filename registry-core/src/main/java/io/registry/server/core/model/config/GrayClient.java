@@ -43,6 +43,11 @@ public record GrayClient(
                 : new GrayClient(address, connectionLabels, version, UntrustedText.sanitize(header.strip()), false);
     }
 
+    /** Returns whether it is this product's Java client. */
+    public boolean isOurs() {
+        return version.startsWith("Registry-Java-Client:");
+    }
+
     /** Returns the value that rules compare, or null. */
     @Nullable
     String label(String name) {

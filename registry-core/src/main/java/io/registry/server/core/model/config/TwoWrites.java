@@ -9,8 +9,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the history tells a rollback in two writes, and makes one change of it. The messages of the writes begin with
- * marks. Rewinds follow these rules, so they are part of what a stored command means.
+ * Merges the two versions with which 2.0.0 and earlier releases made a rollback. Their messages begin with marks, which no newer
+ * version can have, since callers may not send them. Rewinds in stored logs follow these rules, so <b>they must never change</b>.
  */
 public final class TwoWrites {
 
@@ -21,7 +21,7 @@ public final class TwoWrites {
     public static final String UNMARKED = "another beginning, since this one marks a rollback's writes";
 
     /** The only property of the text that stands for an absent one. */
-    public static final String PLACEHOLDER = "registry-rollback";
+    private static final String PLACEHOLDER = "registry-rollback";
 
     private static final int PLACEHOLDER_MAX = 64;
 
@@ -31,7 +31,7 @@ public final class TwoWrites {
         return message.startsWith(FIRST) || message.startsWith(SECOND);
     }
 
-    public static boolean isPlaceholder(ConfigEntry entry) {
+    private static boolean isPlaceholder(ConfigEntry entry) {
         return entry.content().length() <= PLACEHOLDER_MAX && entry.text().contains(PLACEHOLDER);
     }
 

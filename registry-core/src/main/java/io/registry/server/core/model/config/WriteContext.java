@@ -9,6 +9,7 @@ package io.registry.server.core.model.config;
  * @param versionsMax for each entry
  * @param bytesMax for the versions of all entries
  * @param message the reason that the caller gave; may be empty
+ * @param refresh counts for a change set, a rewind, and the stop of a gray release
  */
 public record WriteContext(
         String user,
@@ -18,7 +19,21 @@ public record WriteContext(
         int versionsMax,
         long bytesMax,
         HistoryRules rules,
-        String message) {
+        String message,
+        ForcedRefresh refresh) {
+
+    /** A context that forces no refresh. */
+    public WriteContext(
+            String user,
+            String address,
+            long atMillis,
+            long writeId,
+            int versionsMax,
+            long bytesMax,
+            HistoryRules rules,
+            String message) {
+        this(user, address, atMillis, writeId, versionsMax, bytesMax, rules, message, ForcedRefresh.NONE);
+    }
 
     /** A context without a message. */
     public WriteContext(
@@ -38,10 +53,14 @@ public record WriteContext(
     }
 
     public WriteContext withWriteId(long other) {
-        return new WriteContext(user, address, atMillis, other, versionsMax, bytesMax, rules, message);
+        return new WriteContext(user, address, atMillis, other, versionsMax, bytesMax, rules, message, refresh);
     }
 
     public WriteContext at(long otherMillis) {
-        return new WriteContext(user, address, otherMillis, writeId, versionsMax, bytesMax, rules, message);
+        return new WriteContext(user, address, otherMillis, writeId, versionsMax, bytesMax, rules, message, refresh);
+    }
+
+    public WriteContext forcing(ForcedRefresh other) {
+        return new WriteContext(user, address, atMillis, writeId, versionsMax, bytesMax, rules, message, other);
     }
 }
