@@ -212,12 +212,16 @@ final class RollbackRoutes {
             try {
                 return write.handle(call);
             } catch (RegistryException e) {
-                if (e.code() != ErrorCode.ILLEGAL_STATE) {
-                    throw e;
-                }
-                return ResultBody.error(409, ResultBody.Code.CONFLICT, e.getMessage())
-                        .because(Fault.of(e));
+                return conflictOrThrow(e);
             }
         };
+    }
+
+    static Response conflictOrThrow(RegistryException refusal) {
+        if (refusal.code() != ErrorCode.ILLEGAL_STATE) {
+            throw refusal;
+        }
+        return ResultBody.error(409, ResultBody.Code.CONFLICT, refusal.getMessage())
+                .because(Fault.of(refusal));
     }
 }
