@@ -86,6 +86,49 @@ class ConfigClientsIT {
         }
     }
 
+    @Tag("long")
+    @ParameterizedTest
+    @EnumSource(names = {"V1_4", "V2_5", "V3_1"})
+    void afterAWipeNeitherARestartNorASecondProcessErasesTheLastCopy(ClientVersion version, @TempDir Path home) {
+        Shell shell = new Shell(
+                Map.of(ServerOptions.SERVER, server.address(), ServerOptions.PASSWORD, Administrator.PASSWORD));
+        // Unlike JAVA_TOOL_OPTIONS, this variable overrides the command line.
+        Map<String, String> oneHost = Map.of("_JAVA_OPTIONS", "-DJM.SNAPSHOT.PATH=" + home);
+        shell.ok("config put G/pool.yaml --text", "size: 1");
+        try (DrivenProcess first = NacosClient.startConfig(version, oneHost, server.address())) {
+            first.call("listen", "pool.yaml", "G");
+            awaitLast(first, "pool.yaml", "size: 1");
+            server.stop();
+            server.deleteData();
+            server.restart();
+            Await.until(
+                    "the loss is known",
+                    SOON,
+                    () -> shell.run("config lost").out().contains("pool.yaml"));
+
+            try (DrivenProcess second = NacosClient.startConfig(version, oneHost, server.address())) {
+                assertThat(second.call("get", "pool.yaml", "G")).containsExactly("size: 1");
+            }
+            assertThat(first.events("pool.yaml")).hasSize(1);
+        }
+        server.stop();
+        server.restart();
+
+        try (DrivenProcess restarted = NacosClient.startConfig(version, oneHost, server.address())) {
+            assertThat(restarted.call("get", "pool.yaml", "G")).containsExactly("size: 1");
+            restarted.call("listen", "pool.yaml", "G");
+            Await.until(
+                    "it listens",
+                    SOON,
+                    () -> shell.run("config listeners G/pool.yaml").out().contains("behind"));
+
+            shell.ok("config lost --accept");
+
+            awaitLast(restarted, "pool.yaml", "null");
+            assertThat(restarted.call("get", "pool.yaml", "G")).containsExactly("null");
+        }
+    }
+
     private void readWriteAndListen(ClientVersion version, String namespace) {
         try (DrivenProcess client = NacosClient.startConfig(version, server.address(), "namespace=" + namespace)) {
             lifeOfAnEntry(client);
