@@ -98,13 +98,7 @@ class ConfigClientsIT {
         try (DrivenProcess first = NacosClient.startConfig(version, oneHost, server.address())) {
             first.call("listen", "pool.yaml", "G");
             awaitLast(first, "pool.yaml", "size: 1");
-            server.stop();
-            server.deleteData();
-            server.restart();
-            Await.until(
-                    "the loss is known",
-                    SOON,
-                    () -> shell.run("config lost").out().contains("pool.yaml"));
+            wipe(shell, "pool.yaml");
 
             try (DrivenProcess second = NacosClient.startConfig(version, oneHost, server.address())) {
                 assertThat(second.call("get", "pool.yaml", "G")).containsExactly("size: 1");
@@ -127,6 +121,38 @@ class ConfigClientsIT {
             awaitLast(restarted, "pool.yaml", "null");
             assertThat(restarted.call("get", "pool.yaml", "G")).containsExactly("null");
         }
+    }
+
+    /** Its client has taken the content from its snapshot, so it would call no listener for the same one. */
+    @Tag("long")
+    @ParameterizedTest
+    @EnumSource(names = {"V1_4", "V2_5", "V3_1"})
+    void publishingALostRuleAgainReachesItsListener(ClientVersion version) {
+        Shell shell = new Shell(
+                Map.of(ServerOptions.SERVER, server.address(), ServerOptions.PASSWORD, Administrator.PASSWORD));
+        String rule = "[{\"count\":0}]";
+        shell.ok("config put G/flow-rules --text", rule);
+        try (DrivenProcess client = NacosClient.startConfig(version, server.address())) {
+            client.call("listen", "flow-rules", "G");
+            awaitLast(client, "flow-rules", rule);
+            wipe(shell, "flow-rules");
+
+            shell.ok("config put G/flow-rules --text", rule);
+
+            Await.until(
+                    "the listener is called",
+                    SOON,
+                    () -> client.events("flow-rules").size() > 1);
+            awaitLast(client, "flow-rules", rule);
+        }
+    }
+
+    private void wipe(Shell shell, String lost) {
+        server.stop();
+        server.deleteData();
+        server.restart();
+        Await.until(
+                "the loss is known", SOON, () -> shell.run("config lost").out().contains(lost));
     }
 
     private void readWriteAndListen(ClientVersion version, String namespace) {

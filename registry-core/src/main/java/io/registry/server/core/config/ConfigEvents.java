@@ -4,6 +4,8 @@ import io.registry.server.core.event.EventBus;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.model.config.ConfigChange;
 import io.registry.server.core.persistent.PersistentChange;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
 
 /**
@@ -15,8 +17,15 @@ public record ConfigEvents(EventBus events) implements Consumer<PersistentChange
 
     @Override
     public void accept(PersistentChange change) {
-        if (!change.refreshes().isEmpty()) {
-            events.publish(new RegistryEvent.RefreshForced(change.refreshes()));
+        List<ConfigChange> refreshes = new ArrayList<>(change.refreshes());
+        for (ConfigChange config : change.configs()) {
+            // An application that read the entry just before it was marked has nothing, yet listens with its old MD5.
+            if (!change.restored() && config.returnsLostContent()) {
+                refreshes.add(new ConfigChange(config.after(), config.after()));
+            }
+        }
+        if (!refreshes.isEmpty()) {
+            events.publish(new RegistryEvent.RefreshForced(refreshes));
         }
         for (ConfigChange config : change.configs()) {
             if (config.textChanged()) {

@@ -82,7 +82,7 @@ record InterimContent(Encryption encryption) {
                 .filter(each -> !each.isEmpty() && (!each.startsWith("#") || each.startsWith("#!")))
                 .findFirst()
                 .orElse("");
-        if (line.startsWith("<") || line.startsWith("{")) {
+        if (line.startsWith("<") || line.startsWith("{") || line.equals("[") || line.startsWith("[{")) {
             return line.startsWith("<") ? "xml" : "json";
         }
         boolean settings =

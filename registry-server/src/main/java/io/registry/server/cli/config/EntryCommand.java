@@ -177,7 +177,8 @@ public abstract class EntryCommand extends ConfigCommand {
             }
             draft.check(before, !syntax.off, terminal);
             wait.expect(List.of(new ListenerWatch(store, key, null, now -> now != null && draft.hasTextOf(now))));
-            boolean written = !draft.matches(before) && Commit.put(store, draft, before);
+            boolean due = !draft.matches(before) || LostCommand.isLost(store.server(), key);
+            boolean written = due && Commit.put(store, draft, before);
             if (written) {
                 GrayWarnings.of(terminal, store, key).unreached(key);
             }

@@ -278,7 +278,7 @@ class LostEntriesTest {
                     .containsPattern("later +nothing")
                     .doesNotContain("same");
 
-            holder.publish("edited", "limit=4");
+            operator.ok("config put", group + "/edited", "--text=limit=4");
 
             assertThat(stale(holder, "edited", "later")).containsExactly("edited");
         }

@@ -25,6 +25,15 @@ public record ConfigChange(ConfigTexts before, ConfigTexts after) {
                         || after.isAbsent() && !md5.isEmpty());
     }
 
+    /** Returns whether an absent, lost entry has been published with a content that its listeners have reported. */
+    public boolean returnsLostContent() {
+        Losses.Mark loss = before.loss();
+        return loss != null
+                && before.plain() == null
+                && after.loss() == null
+                && loss.md5s().contains(md5(after.plain()));
+    }
+
     private static String md5(@Nullable ConfigEntry entry) {
         return entry == null ? "" : entry.md5();
     }
