@@ -33,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -306,7 +307,9 @@ class CommandsTest {
         PrintStream out = new PrintStream(printed, true, StandardCharsets.UTF_8);
         Map<String, String> variables = new HashMap<>(environment);
         // No test may reach a server on the default port.
-        variables.put(ServerOptions.SERVER, "no address");
+        if (Stream.of(args).noneMatch(word -> word.matches("--server(=.*)?"))) {
+            variables.put(ServerOptions.SERVER, "no address");
+        }
         int status = Commands.run(args, new Terminal(InputStream.nullInputStream(), out, out, variables, Set.of()));
         return new Ended(status, printed.toString(StandardCharsets.UTF_8).strip());
     }

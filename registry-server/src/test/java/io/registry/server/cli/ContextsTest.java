@@ -125,6 +125,82 @@ class ContextsTest {
         assertThat(logins).hasSize(4).containsOnly("null");
     }
 
+    /** In the variables, # is the server of dev and prod, and ~ that of the context other. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            --context other | PASSWORD=x                | Basic
+            --context other | TOKEN=x                   | Bearer
+            --context other | ADMIN=x                   | Basic
+            --server=~      | PASSWORD=x                | Basic
+            ''              | CONTEXT=other TOKEN=x     | Bearer
+            ''              | SERVER=~ PASSWORD=x       | Basic
+            --context other | SERVER=http://~/ TOKEN=x  | Bearer
+            --server=~      | SERVER=#,~ ADMIN=x        | Basic
+            --server=~      | CONTEXT=other TOKEN=x     | Bearer
+            --context other | SERVER=# PASSWORD=x       | null
+            --context other | SERVER=# TOKEN=x ADMIN=x  | null
+            --context other | SERVER=# CA_FILE=none.pem | null
+            --context other | CONTEXT=prod TOKEN=x      | null
+            --server=~      | SERVER=# ADMIN=x          | null
+            --server=~,#    | SERVER=# PASSWORD=x       | null
+            --server=~      | CONTEXT=prod PASSWORD=x   | null
+            """)
+    void theSecretsOfTheVariablesGoOnlyToTheirServer(String options, String variables, String sent) throws IOException {
+        List<String> logins = new CopyOnWriteArrayList<>();
+        try (Stub other = new Stub(exchange -> {
+            logins.add(String.valueOf(exchange.getRequestHeaders().getFirst("Authorization")));
+            RecordedNacos.send(exchange, 200, "{\"totalCount\":1,\"pageItems\":[{}]}");
+        })) {
+            shell.ok("context set other --server", other.address());
+            Shell exported = shell;
+            for (String variable : variables.split(" ", -1)) {
+                String[] set = variable.replace("#", address)
+                        .replace("~", other.address())
+                        .split("=", -1);
+                String name = set[0].equals("ADMIN") ? ServerOptions.ADMIN_PASSWORD : ServerOptions.VARIABLES + set[0];
+                exported = exported.with(name, set[1]);
+            }
+
+            exported.ok(("config list " + options.replace("#", address).replace("~", other.address())).strip());
+        }
+        assertThat(logins).last().asString().startsWith(sent);
+    }
+
+    @Test
+    void aNamedContextKeepsItsLoginBesideWhatWasExportedForAServer() {
+        logIn();
+        Shell exported = shell.with(ServerOptions.ADMIN_PASSWORD, Administrator.PASSWORD);
+
+        exported.ok("user list");
+        exported.ok("user list --context prod --user nacos");
+        assertThat(exported.ok("whoami --context prod")).contains(user);
+        Shell.Ended beside = exported.with(ServerOptions.SERVER, "127.0.0.1:1")
+                .with(ServerOptions.VARIABLES + "USER", "nacos")
+                .run("whoami --context prod");
+        assertThat(beside.is(0).out()).contains(user);
+        assertThat(beside.err()).contains("not using " + ServerOptions.ADMIN_PASSWORD);
+    }
+
+    @Test
+    void theVariablesNameAServerOrAContextButNotBoth() {
+        Shell both = shell.with(ServerOptions.SERVER, address).with(ServerOptions.VARIABLES + "CONTEXT", "prod");
+
+        assertThat(both.run("config put a --text=b").is(2).err()).contains("REGISTRY_CLI_CONTEXT: both are set");
+        both.ok("config put a --text=b --context prod");
+    }
+
+    @Test
+    void anEditedContextNeedsOnlyItsServer() throws IOException {
+        String contexts = "{\"contexts\":{\"dev\":{%s}},\"logins\":[],\"current\":\"dev\"}";
+
+        Files.writeString(file, contexts.formatted("\"server\":\"" + address + "\""));
+        assertThat(shell.run("config put --text=x", user).is(0).target()).contains("namespace public");
+        shell.ok("config delete", user);
+
+        Files.writeString(file, contexts.formatted(""));
+        assertThat(shell.run("context list").is(2).err()).contains(file + ": the context dev has no address");
+    }
+
     @Test
     void aLoginThatHasEndedSaysHowToRenewIt() throws IOException {
         logIn();

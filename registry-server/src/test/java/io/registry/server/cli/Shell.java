@@ -11,6 +11,7 @@ import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Future;
@@ -82,15 +83,22 @@ public record Shell(Map<String, String> environment) {
 
     private Ended execute(
             InputStream in, Set<Terminal.Channel> attached, ByteArrayOutputStream out, String words, Object... more) {
+        List<String> arguments = Stream.concat(
+                        Stream.of(words.split(" ")), Stream.of(more).map(Object::toString))
+                .toList();
+        Map<String, String> variables = new HashMap<>(environment);
+        // A test names a proxy or a member of its server in this way, and its login is meant for that address.
+        if (arguments.contains("--server")) {
+            variables.remove(ServerOptions.SERVER);
+        }
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         int code = Commands.run(
-                Stream.concat(Stream.of(words.split(" ")), Stream.of(more).map(Object::toString))
-                        .toArray(String[]::new),
+                arguments.toArray(String[]::new),
                 new Terminal(
                         in,
                         new PrintStream(out, true, StandardCharsets.UTF_8),
                         new PrintStream(err, true, StandardCharsets.UTF_8),
-                        environment,
+                        variables,
                         attached));
         Matcher target = Pattern.compile("(?m)^writing to (.*)\\R").matcher(err.toString(StandardCharsets.UTF_8));
         return new Ended(

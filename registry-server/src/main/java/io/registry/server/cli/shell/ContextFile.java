@@ -65,6 +65,12 @@ public final class ContextFile {
         try {
             if (Json.parse(Files.readAllBytes(file)) instanceof ObjectNode root
                     && (root.path("contexts").isObject() && root.path("logins").isArray())) {
+                for (var context : root.path("contexts").properties()) {
+                    if (Json.text(context.getValue(), "server").isBlank()) {
+                        throw new CommandFailure(file + ": the context " + context.getKey()
+                                + " has no address (expected: one in server)");
+                    }
+                }
                 return new ContextFile(root);
             }
         } catch (JacksonException e) {

@@ -1,5 +1,6 @@
 package io.registry.server.cli.shell;
 
+import io.registry.api.model.ServiceKey;
 import io.registry.api.text.SavedText;
 import io.registry.server.remote.Credentials;
 import io.registry.server.remote.Endpoint;
@@ -22,6 +23,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
@@ -83,12 +85,18 @@ public final class ServerOptions {
 
     /**
      * Returns the terminal with the values of the context as variables, so that nothing else needs to know of contexts.
-     * An option wins over a variable, and that over the file. A command that names a server gets nothing from the
-     * context in use, whose namespace and certificates belong to another one.
+     * The server comes from an option, or else from a variable, or else from the context in use. If an option leads
+     * away from the server that the variables name, their password and token stay behind.
      */
     public Terminal inContext(Terminal terminal) throws UsageError, IOException {
         Map<String, String> variables = new HashMap<>(terminal.environment());
         variables.remove(CONTEXT);
+        if (!context.isEmpty() || !server.isEmpty()) {
+            leaveOtherServer(terminal, variables);
+        } else if (variables.containsKey(SERVER) && !terminal.variable(CONTEXT).isEmpty()) {
+            throw new UsageError(
+                    SERVER + " and " + CONTEXT + ": both are set (expected: one of them, or --server or --context)");
+        }
         if (!context.isEmpty() || (server.isEmpty() && !variables.containsKey(SERVER))) {
             terminal.refuseEmpty(context, CONTEXT, "the name of a context");
             ContextFile file = ContextFile.read(terminal);
@@ -96,8 +104,8 @@ public final class ServerOptions {
             if (!name.isEmpty()) {
                 JsonNode values = file.context(context.isEmpty() ? CONTEXT : "--context", name);
                 BiConsumer<String, String> set = context.isEmpty() ? variables::putIfAbsent : variables::put;
-                set.accept(SERVER, Json.required(values, "server"));
-                set.accept(NamespaceOption.VARIABLE, Json.required(values, "namespaceId"));
+                set.accept(SERVER, Json.text(values, "server"));
+                set.accept(NamespaceOption.VARIABLE, values.path("namespaceId").asString(ServiceKey.DEFAULT_NAMESPACE));
                 if (!Json.text(values, "caFile").isEmpty()) {
                     set.accept(CA_FILE, Json.text(values, "caFile"));
                 }
@@ -105,6 +113,45 @@ public final class ServerOptions {
             }
         }
         return new Terminal(terminal.in(), terminal.out(), terminal.err(), variables, terminal.attached());
+    }
+
+    /** Removes what belongs to the server that a variable names, unless the options name only addresses of that one. */
+    private void leaveOtherServer(Terminal terminal, Map<String, String> variables) throws UsageError, IOException {
+        String source = terminal.variable(SERVER).isBlank() ? CONTEXT : SERVER;
+        String named = terminal.setting("", source, "");
+        List<String> secrets = Stream.of(TOKEN, PASSWORD, ADMIN_PASSWORD)
+                .filter(name -> !terminal.variable(name).isEmpty())
+                .toList();
+        if (named.isEmpty() || (secrets.isEmpty() && context.isEmpty())) {
+            return;
+        }
+        String theirs = source.equals(SERVER)
+                ? named
+                : Json.text(ContextFile.read(terminal).contexts().path(named), "server");
+        String target = server.isEmpty()
+                ? Json.text(ContextFile.read(terminal).context("--context", context), "server")
+                : server;
+        if (places(theirs).containsAll(places(target))) {
+            return;
+        }
+        for (String secret : secrets) {
+            variables.remove(secret);
+            terminal.note("not using " + secret + ", since " + source + " names another server");
+        }
+        if (!context.isEmpty()) {
+            variables.keySet().removeAll(List.of(USER, CA_FILE));
+        }
+    }
+
+    /** Returns the hosts with their ports and a proxy's prefix; none of a malformed list, which no command calls. */
+    private static List<String> places(String list) {
+        try {
+            return addresses(SERVER, SavedText.stripBom(list), false).stream()
+                    .map(URI::getRawSchemeSpecificPart)
+                    .toList();
+        } catch (UsageError e) {
+            return List.of();
+        }
     }
 
     /** Calls with the token or password that is set, or the remembered login, or else anonymously until that is denied. */
@@ -147,9 +194,11 @@ public final class ServerOptions {
             return bearer;
         }
         String variable = passwordVariable(terminal);
-        RememberedLogin login = terminal.variable(variable).isEmpty()
-                ? ContextFile.read(terminal).login(addresses(terminal))
-                : null;
+        // A server's own setting does not displace the login of a context that the command names.
+        RememberedLogin login =
+                terminal.variable(variable).isEmpty() || (variable.equals(ADMIN_PASSWORD) && !context.isEmpty())
+                        ? ContextFile.read(terminal).login(addresses(terminal))
+                        : null;
         String name = user(terminal, login);
         if (login != null && login.user().equals(name)) {
             return login.credentials(terminal, command(terminal, "login"));
