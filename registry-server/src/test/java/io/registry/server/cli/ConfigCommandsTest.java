@@ -498,6 +498,60 @@ class ConfigCommandsTest {
     }
 
     @Test
+    void oneGroupOfAFolderFollowsWhatThatOwns() throws IOException {
+        List.of("G/gone", "G/db-secrets", "COPY/db-secrets").forEach(name -> shell.ok("config put --text=x", name));
+        file("G/a", "x");
+        file(".owned", "G/*\nOTHER/*\n!*/*-secrets\n");
+        Path group = folder.resolve("G");
+
+        assertThat(shell.ok("config apply --prune --yes --group G", group)).contains("1 created, 0 updated, 1 deleted");
+        assertThat(shell.ok("config apply --prune --yes --group COPY", group)).contains("0 deleted");
+        shell.ok("config pull --group G", group);
+        assertThat(group.resolve("db-secrets")).doesNotExist();
+
+        file("G/.owned", "*");
+        assertThat(shell.run("config diff --prune --group G", group).is(2).err())
+                .contains(folder.resolve(".owned") + ": would not limit --prune");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            entries/G/.owned   | !*-secrets                | would not limit
+            .owned             | !G/*-secrets              | would not limit
+            entries/owned      | !G/*-secrets              | would not limit
+            entries/.owned.txt | !G/*-secrets              | would not limit
+            entries/G/owned    | !*-secrets                | would not limit
+            entries/.owned     | '# later'                 | empty
+            entries/.owned     | G/*;!g/*-secrets          | !g/*-secrets spares nothing
+            entries/.owned     | !g/*-secrets              | !g/*-secrets spares nothing
+            entries/.owned     | G/a*;G/*s;!G/db*-secrets. | !G/db*-secrets. spares nothing
+            """)
+    void aFileThatWasMeantToLimitPruningAndDoesNotStopsIt(String name, String lines, String reason) throws IOException {
+        shell.ok("config put --text=x G/db-secrets");
+        file("entries/G/a", "x");
+        Path meant = file(name, lines.replace(';', '\n'));
+        Path entries = folder.resolve("entries");
+
+        assertThat(shell.run("config apply --prune --yes", entries).is(2).err())
+                .contains(meant.getFileName() + ": " + reason);
+
+        assertThat(shell.ok("config get G/db-secrets")).isEqualTo("x");
+        shell.ok("config apply", entries);
+    }
+
+    @Test
+    void filesThatOnlyResembleOwnedDoNotStopPruning() throws IOException {
+        for (String name : List.of("G/owner.txt", "G/own", "OWNERS", "CODEOWNERS")) {
+            file(name, "x");
+        }
+        shell.ok("config apply --prune --yes", folder);
+
+        file(".owned", "G/o*\n!*/*-secrets");
+        file(".owned~", "G/*");
+        shell.ok("config diff --prune", folder);
+    }
+
+    @Test
     @DisabledOnOs(value = OS.WINDOWS, disabledReason = "no file has a mode there")
     void pulledFilesArePrivate() throws IOException {
         List.of("new", "replaced").forEach(name -> publish(name, "x"));

@@ -44,6 +44,8 @@ final class Folder {
     /** An archive skips fewer spellings, since exports without metadata may have such entries. */
     private static final Pattern README = Pattern.compile("(?i)/readme(?:[._-][a-z]{2}(?:[_-][a-z]+)?)?\\.md$");
 
+    private static final Pattern LIKE_OWNED = Pattern.compile("(?i)(.*/)?[._]*own(e?d|s|er|ership)?(\\W.*)?");
+
     /** Begins a comment in the metadata that names an entry whose file the last pull could not write. */
     static final String NOT_WRITTEN = "# not written: ";
 
@@ -61,17 +63,19 @@ final class Folder {
 
     final Ownership ownership;
 
+    private final Path directory;
     private final Path root;
     private final String namespace;
     private final Map<String, Map<String, String>> described;
     private final Map<String, String> applications;
     private final Set<String> notWritten;
 
-    private Folder(Path root, String namespace, @Nullable String onlyGroup) throws IOException {
+    private Folder(Path directory, String namespace, @Nullable String onlyGroup) throws IOException {
         this.onlyGroup = onlyGroup;
-        this.root = root;
+        this.directory = directory;
+        this.root = directory.toRealPath();
         this.namespace = namespace;
-        this.ownership = ownership(root, onlyGroup);
+        this.ownership = ownership(directory, onlyGroup);
         String metadata = metadata(root, ArchiveMetadata.V2.file);
         this.described = items(metadata, onlyGroup);
         this.applications = ArchiveMetadata.applications(metadata(root, ArchiveMetadata.V1.file), count -> {});
@@ -86,7 +90,7 @@ final class Folder {
         if (!Files.isDirectory(directory)) {
             throw new CommandFailure(directory + ": no directory (expected: one with files " + layout(onlyGroup) + ")");
         }
-        Folder folder = new Folder(directory.toRealPath(), namespace, onlyGroup);
+        Folder folder = new Folder(directory, namespace, onlyGroup);
         if (onlyGroup == null) {
             folder.addGroups();
         } else {
@@ -95,8 +99,66 @@ final class Folder {
         return folder;
     }
 
-    static Ownership ownership(Path root, @Nullable String onlyGroup) throws IOException {
-        return Ownership.parse(metadata(root, Ownership.FILE), onlyGroup);
+    /** The directory of one group follows the file of the folder around it, unless it has its own. */
+    static Ownership ownership(Path directory, @Nullable String onlyGroup) throws IOException {
+        if (hasOwned(directory)) {
+            return parseOwned(directory, onlyGroup);
+        }
+        Path inner = belowOwned(directory);
+        return onlyGroup == null || inner == null
+                ? new Ownership(null, List.of(), List.of())
+                : parseOwned(inner.resolveSibling(""), null)
+                        .narrow(PortableNames.decode(String.valueOf(inner.getFileName())), onlyGroup);
+    }
+
+    private static boolean hasOwned(@Nullable Path directory) {
+        return directory != null && Files.exists(directory.resolve(Ownership.FILE), LinkOption.NOFOLLOW_LINKS);
+    }
+
+    private static Ownership parseOwned(Path directory, @Nullable String onlyGroup) throws IOException {
+        return Ownership.parse(
+                directory.resolve(Ownership.FILE), metadata(directory.toRealPath(), Ownership.FILE), onlyGroup);
+    }
+
+    /** Returns the directory as it was named, or else where its link leads, if an {@code .owned} lies beside it. */
+    private static @Nullable Path belowOwned(Path directory) throws IOException {
+        Path named = directory.toAbsolutePath().normalize();
+        return Stream.of(named, Files.exists(directory) ? directory.toRealPath() : named)
+                .filter(each -> hasOwned(each.getParent()))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Fails if a file was evidently meant to limit pruning, and would not. */
+    void requireClearOwnership() throws IOException {
+        Path inner = belowOwned(directory);
+        boolean hasOwn = hasOwned(directory);
+        // Either would go unread: that of the folder around a group, or one that was put beside its folder.
+        if (inner != null && hasOwn == (onlyGroup != null)) {
+            throw unread(inner.resolveSibling(Ownership.FILE));
+        }
+        for (String name :
+                Stream.concat(skipped.stream(), drafts.keySet().stream()).toList()) {
+            boolean mayBeMeant = !drafts.containsKey(name) || name.matches("(?i).*/_?owned(\\.txt)?");
+            boolean misnamed = ownership.file() == null
+                    && mayBeMeant
+                    && LIKE_OWNED.matcher(name).matches();
+            if ((misnamed || name.endsWith("/" + Ownership.FILE)) && !described.containsKey(name)) {
+                throw unread(directory + "/" + (onlyGroup == null ? name : name.substring(onlyGroup.length() + 1)));
+            }
+        }
+        Set<String> groups =
+                drafts.values().stream().map(draft -> draft.key().group()).collect(Collectors.toSet());
+        if (inner != null && !hasOwn) {
+            parseOwned(inner.resolveSibling(""), null).requireEffect(groups);
+        } else {
+            ownership.requireEffect(groups);
+        }
+    }
+
+    private CommandFailure unread(Object file) {
+        return new CommandFailure(file + ": would not limit --prune (expected: one such file, as "
+                + directory.resolve(Ownership.FILE) + ")");
     }
 
     static boolean isGenerated(String name) {

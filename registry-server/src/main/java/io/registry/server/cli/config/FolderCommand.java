@@ -54,6 +54,9 @@ public abstract class FolderCommand extends ConfigCommand {
     final Plan plan(Terminal terminal, EntryStore store, boolean withTexts) throws IOException, InterruptedException {
         String within = namespace.get(terminal);
         Folder folder = Folder.read(directory, within, group.get());
+        if (prune) {
+            folder.requireClearOwnership();
+        }
         folder.drafts.keySet().removeIf(generated::skips);
         folder.errors.keySet().removeIf(generated::skips);
         folder.skipped.forEach(name -> terminal.note("skipped " + name));

@@ -97,8 +97,7 @@ public final class PullCommand extends ConfigCommand {
     private Collection<Entry> read(Terminal terminal) throws UsageError, IOException, InterruptedException {
         String id = namespace.get(terminal);
         EntryStore store = store(terminal);
-        Ownership ownership =
-                Folder.ownership(Files.isDirectory(directory) ? directory.toRealPath() : directory, group.get());
+        Ownership ownership = Folder.ownership(directory, group.get());
         Collection<Entry> rows = store.list(id, group.get()).values();
         if (rows.isEmpty()) {
             NamespaceCheck.requireExisting(store, id);
