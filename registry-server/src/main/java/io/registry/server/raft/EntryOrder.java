@@ -12,7 +12,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * Lets a caller's changes of one entry reach the log in the order of their arrival. A large change can wait for longer than
+ * Lets a caller's changes of one entry reach the log in the order of their arrival. A change can wait for longer than
  * its caller does, and would otherwise overwrite the next one after that was acknowledged. A change keeps its place
  * until it is answered, because a follower forwards over several connections.
  *
@@ -30,11 +30,6 @@ final class EntryOrder {
     /** {@code steps} proposes the changes that have waited. */
     EntryOrder(Executor steps) {
         this.steps = steps;
-    }
-
-    /** Returns whether a change of one of the entries has a place. */
-    boolean isTaken(CallerId caller, List<ConfigKey> entries) {
-        return entries.stream().anyMatch(entry -> unanswered.containsKey(new Subject(caller, entry)));
     }
 
     Place take(CallerId caller, List<ConfigKey> entries) {
@@ -58,11 +53,10 @@ final class EntryOrder {
                     .toArray(CompletableFuture<?>[]::new));
         }
 
-        /** Makes the proposal once the earlier changes have left their places. */
-        <T> CompletionStage<T> propose(Supplier<CompletionStage<T>> proposal) {
-            CompletionStage<T> answer = earlier.isDone()
-                    ? earlier.thenCompose(any -> proposal.get())
-                    : earlier.thenComposeAsync(any -> proposal.get(), steps);
+        /** Makes the proposal once the earlier changes have left their places. {@code afterWait} may refuse it. */
+        <T> CompletionStage<T> propose(Supplier<CompletionStage<T>> proposal, Runnable afterWait) {
+            CompletionStage<?> due = earlier.isDone() ? earlier : earlier.thenRunAsync(afterWait, steps);
+            CompletionStage<T> answer = due.thenCompose(any -> proposal.get());
             return answer.whenComplete((done, failure) -> {
                 subjects.forEach(subject -> unanswered.remove(subject, left));
                 left.complete(true);

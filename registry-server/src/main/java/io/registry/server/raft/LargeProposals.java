@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the large entries that this member has proposed and not yet applied. A single one always passes, and so do small
- * ones, whose number is limited elsewhere, unless they would overtake a change of their entry.
+ * ones, whose number is limited elsewhere. Changes of all sizes keep their {@link EntryOrder}.
  *
  * <ul>
  *   <li>Each is held in several forms, so all of them together get a share of the heap.
@@ -109,21 +109,20 @@ final class LargeProposals {
     <T> CompletionStage<T> admit(
             @Nullable Origin origin, List<ConfigKey> entries, int bytes, Supplier<CompletionStage<T>> proposal) {
         CallerId caller = origin == null ? NOBODY : origin.callerId();
-        boolean waits = origin != null && awaitsEarlier(origin, entries);
         if (bytes <= SMALL_BYTES_MAX) {
-            return origin != null && waits ? inOrder(origin, entries, bytes, waits, proposal) : proposal.get();
+            return inOrder(origin, entries, proposal);
         }
         long others = locked(() -> takeHeap(caller, bytes));
         if (others != 0) {
             throw refusal(origin, others, bytes, heapBytesMax + ", a share of the heap");
         }
-        return (origin == null ? staged(proposal) : inOrder(origin, entries, bytes, waits, proposal))
+        long sinceNanos = nanos.getAsLong();
+        // The order comes first, so that a change reserves no log space while it waits for an earlier one.
+        Supplier<CompletionStage<T>> limited = () -> origin == null
+                ? proposal.get()
+                : inTurn(origin, bytes, WAIT_MAX.minusNanos(nanos.getAsLong() - sinceNanos), proposal);
+        return staged(() -> inOrder(origin, entries, limited))
                 .whenComplete((done, failure) -> locked(() -> addHeap(caller, -bytes)));
-    }
-
-    /** Returns whether a change of these entries would wait for an earlier one of its caller. */
-    boolean awaitsEarlier(Origin origin, List<ConfigKey> entries) {
-        return order.isTaken(origin.callerId(), entries);
     }
 
     /** Returns 0, or else what the others hold. A caller that holds little still gets in beside one that holds all. */
@@ -141,22 +140,20 @@ final class LargeProposals {
         return heapBytes += bytes;
     }
 
-    /** The place comes before the turn, so that a change takes no room in the log while it waits for an earlier one. */
-    private <T> CompletionStage<T> inOrder(
-            Origin origin, List<ConfigKey> entries, int bytes, boolean waits, Supplier<CompletionStage<T>> proposal) {
+    /** Runs a step once its caller's earlier changes of these entries are answered. Later ones wait for its result. */
+    <T> CompletionStage<T> inOrder(
+            @Nullable Origin origin, List<ConfigKey> entries, Supplier<CompletionStage<T>> step) {
+        if (origin == null) {
+            return step.get();
+        }
         long sinceNanos = nanos.getAsLong();
-        return locked(() -> order.take(origin.callerId(), entries)).propose(() -> {
+        return locked(() -> order.take(origin.callerId(), entries)).propose(step, () -> {
             long waited = nanos.getAsLong() - sinceNanos;
             if (waited > WAIT_MAX.toNanos()) {
                 throw refusal(
                         origin, "earlier changes of the entry by this caller: still in progress", "fewer at a time");
             }
-            if (waits) {
-                heldBack.waited(origin, HeldBack.Work.CHANGES, waited);
-            }
-            return bytes <= SMALL_BYTES_MAX
-                    ? proposal.get()
-                    : inTurn(origin, bytes, WAIT_MAX.minusNanos(waited), proposal);
+            heldBack.waited(origin, HeldBack.Work.CHANGES, waited);
         });
     }
 

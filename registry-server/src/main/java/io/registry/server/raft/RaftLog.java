@@ -608,6 +608,10 @@ public final class RaftLog implements PersistentLog {
 
     @Override
     public CompletionStage<CommandResult> propose(PersistentCommand command) {
+        return propose(command, entries(command));
+    }
+
+    private CompletionStage<CommandResult> propose(PersistentCommand command, List<ConfigKey> ordered) {
         byte[] entry = CommandCodec.encode(command);
         int bytesMax = LogSizes.ENTRY_BYTES_MAX - LogSizes.HEADER_BYTES;
         if (entry.length > bytesMax) {
@@ -626,13 +630,12 @@ public final class RaftLog implements PersistentLog {
         // A drain of many addresses is large too, and must not depend on what others publish.
         return command instanceof TrafficCommand
                 ? submit(entry, level)
-                : large.admit(origin(command), entries(command), entry.length, () -> submit(entry, level));
+                : large.admit(origin(command), ordered, entry.length, () -> submit(entry, level));
     }
 
     @Override
-    public boolean awaitsEarlier(PersistentCommand command) {
-        Origin origin = origin(command);
-        return origin != null && large.awaitsEarlier(origin, entries(command));
+    public CompletionStage<CommandResult> inOrder(PersistentCommand command, Decision decision) {
+        return large.inOrder(origin(command), entries(command), () -> decision.make(() -> propose(command, List.of())));
     }
 
     /** Returns the caller as far as the history records it, which has no protocol. */

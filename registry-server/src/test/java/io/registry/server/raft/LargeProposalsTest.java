@@ -103,6 +103,18 @@ class LargeProposalsTest {
     }
 
     @Test
+    void aSmallChangeIsNotOvertakenEither() {
+        propose(FLOOD, "shop.yaml", "first", 100);
+        propose(FLOOD, "shop.yaml", "second", 100);
+        propose(FLOOD, "shop.yaml", "large", MB);
+
+        for (String next : List.of("first", "second", "large")) {
+            assertThat(log).containsOnlyKeys(next);
+            apply(next);
+        }
+    }
+
+    @Test
     void aChangeThatHasWaitedTooLongForEarlierOnesOfItsEntryIsRefused() {
         propose(FLOOD, "shop.yaml", "slow", MB);
         List<CompletableFuture<String>> late = IntStream.range(0, 3)

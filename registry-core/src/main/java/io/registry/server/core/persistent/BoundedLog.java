@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -88,27 +89,31 @@ public final class BoundedLog extends ForwardingLog {
             return log.propose(command);
         }
         PersistentStore.DryRun first = store.dryRun(command);
-        // The barrier would pass a change that waits, and which this one is meant to undo.
-        if (first.edits()
-                || !command.isSkippedWithoutEffect()
-                || first.result() != CommandResult.CONFLICT && log.awaitsEarlier(command)) {
-            return propose(command, first);
+        if (first.edits() || !command.isSkippedWithoutEffect()) {
+            return propose(command, first, () -> log.propose(command));
         }
-        return log.propose(BARRIER).thenCompose(ordered -> {
-            PersistentStore.DryRun again = store.dryRun(command);
-            return again.edits() ? propose(command, again) : CompletableFuture.completedFuture(again.result());
-        });
+        return log.inOrder(
+                command,
+                proposal -> log.propose(BARRIER).thenCompose(ordered -> {
+                    PersistentStore.DryRun again = store.dryRun(command);
+                    return again.edits()
+                            ? propose(command, again, proposal)
+                            : CompletableFuture.completedFuture(again.result());
+                }));
     }
 
-    private CompletionStage<CommandResult> propose(PersistentCommand command, PersistentStore.DryRun effect) {
+    private CompletionStage<CommandResult> propose(
+            PersistentCommand command,
+            PersistentStore.DryRun effect,
+            Supplier<CompletionStage<CommandResult>> proposal) {
         long growth = effect.growth();
         if (growth <= 0) {
-            return log.propose(command);
+            return proposal.get();
         }
         long pending = pendingBytes.getAndAdd(growth);
         try {
             checkRoom(command, effect, pending);
-            return log.propose(command).whenComplete((done, failure) -> pendingBytes.addAndGet(-growth));
+            return proposal.get().whenComplete((done, failure) -> pendingBytes.addAndGet(-growth));
         } catch (RuntimeException e) {
             pendingBytes.addAndGet(-growth);
             throw e;

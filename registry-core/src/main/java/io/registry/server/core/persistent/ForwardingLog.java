@@ -15,11 +15,6 @@ public abstract class ForwardingLog implements PersistentLog {
     }
 
     @Override
-    public boolean awaitsEarlier(PersistentCommand command) {
-        return log.awaitsEarlier(command);
-    }
-
-    @Override
     public void checkRoom(PersistentCommand command) {
         log.checkRoom(command);
     }

@@ -34,9 +34,15 @@ public interface PersistentLog extends AutoCloseable {
      */
     CompletionStage<CommandResult> propose(PersistentCommand command);
 
-    /** Returns whether a command would wait for an earlier one of its caller, which others may pass. Thread-safe. */
-    default boolean awaitsEarlier(PersistentCommand command) {
-        return false;
+    /** Answers a command, with or without proposing it. */
+    @FunctionalInterface
+    interface Decision {
+        CompletionStage<CommandResult> make(Supplier<CompletionStage<CommandResult>> proposal);
+    }
+
+    /** Decides on a command after its caller's earlier changes of the same entries, and before the later ones. */
+    default CompletionStage<CommandResult> inOrder(PersistentCommand command, Decision decision) {
+        return decision.make(() -> propose(command));
     }
 
     /** Throws {@code OVER_LIMIT} if {@link #propose} would find no room for a command in the state. */

@@ -23,7 +23,6 @@ import io.registry.server.core.model.naming.Selector;
 import io.registry.server.core.model.naming.ServiceMetadata;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletionStage;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -242,27 +241,6 @@ class BoundedLogTest {
         assertThat(store.state().configuration().values())
                 .extracting(ConfigEntry::text)
                 .containsExactly("good");
-    }
-
-    @Test
-    void publishingThePresentTextFollowsAWriteThatStillWaits() {
-        log.propose(publish("good", null));
-        log.become(LateLog.Manner.WAITING);
-        PersistentLog holding = new ForwardingLog(log) {
-            @Override
-            public CompletionStage<CommandResult> propose(PersistentCommand command) {
-                return log.propose(command);
-            }
-
-            @Override
-            public boolean awaitsEarlier(PersistentCommand command) {
-                return true;
-            }
-        };
-
-        new BoundedLog(holding, store, BYTES_MAX, () -> false).propose(publish("good", null));
-
-        assertThat(log.waiting()).containsExactly(publish("good", null));
     }
 
     private static PersistentCommand publish(String text, @Nullable String replaces) {
