@@ -6,7 +6,9 @@ import io.registry.api.listen.ConfigListener;
 import io.registry.api.listen.ConfigOutcome;
 import io.registry.api.listen.ListenerHandle;
 import io.registry.api.model.Config;
+import io.registry.api.model.ConfigSnapshot;
 import io.registry.api.model.ServiceKey;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
@@ -57,6 +59,22 @@ public interface ConfigService extends AutoCloseable {
      * @throws RegistryException with {@code NOT_FOUND} if the disk holds neither
      */
     default Optional<Config> getLastGood(String dataId, String group) {
+        throw withoutGoodCopies();
+    }
+
+    /**
+     * Keeps what the application runs with in one file, so that a later start gets no part of a change set. It replaces
+     * the snapshot that has the same application name and the same entries; nothing else changes a snapshot. Needs no
+     * server; the file is written in the background.
+     *
+     * @param snapshot has the entries as they were read
+     */
+    default void saveSnapshot(ConfigSnapshot snapshot) {
+        throw withoutGoodCopies();
+    }
+
+    /** Returns the last 16 snapshots of this application name at most, the newest first. Needs no server. */
+    default List<ConfigSnapshot> loadSnapshots() {
         throw withoutGoodCopies();
     }
 

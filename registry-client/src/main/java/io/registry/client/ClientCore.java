@@ -12,6 +12,7 @@ import io.registry.client.cache.DiskCache;
 import io.registry.client.cache.Failover;
 import io.registry.client.cache.ServiceCache;
 import io.registry.client.cache.ServiceView;
+import io.registry.client.cache.SnapshotFiles;
 import io.registry.client.cache.StreamViews;
 import io.registry.client.config.ConfigEntries;
 import io.registry.client.config.ConfigWrites;
@@ -105,6 +106,7 @@ final class ClientCore {
     private final SingleRequests requests;
     private final ConfigEntries configs;
     private final ConfigWrites configWrites;
+    private final SnapshotFiles snapshots;
     private final FuzzyWatches watches;
     private final NamingGrpcClientProxy grpcProxy;
     private final NamingHttpClientProxy httpProxy;
@@ -148,6 +150,7 @@ final class ClientCore {
         this.requests = new SingleRequests(grpc, tokens);
         ConfigFiles copies = configFiles(directory.resolve("config"));
         ConfigFiles good = configFiles(directory.resolve("config-good"));
+        this.snapshots = new SnapshotFiles(runtime, good.directory(), options.namespace(), options.appName());
         this.configs = new ConfigEntries(loop, grpc, redo, startup, outage, copies, good, listeners.unshared());
         this.configWrites = new ConfigWrites(requests, configs);
         this.watches = new FuzzyWatches(loop, redo, options.namespace(), listeners);
@@ -241,6 +244,10 @@ final class ClientCore {
 
     ConfigEntries configs() {
         return configs;
+    }
+
+    SnapshotFiles snapshots() {
+        return snapshots;
     }
 
     ConfigWrites configWrites() {
@@ -421,6 +428,7 @@ final class ClientCore {
             disk.confirm(cache.views());
         }
         configs.tidy();
+        snapshots.retry();
     }
 
     private void serversChanged() {

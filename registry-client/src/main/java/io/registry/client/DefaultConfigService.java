@@ -8,11 +8,13 @@ import io.registry.api.error.RegistryException;
 import io.registry.api.listen.ConfigListener;
 import io.registry.api.listen.ConfigOutcome;
 import io.registry.api.model.Config;
+import io.registry.api.model.ConfigSnapshot;
 import io.registry.client.cache.ConfigVersion;
 import io.registry.client.config.ConfigWrites;
 import io.registry.client.runtime.Outcome;
 import io.registry.proto.payload.ConfigRequest.Entry;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -65,14 +67,42 @@ final class DefaultConfigService implements ConfigService {
     @Override
     public void markGood(Config config) {
         Entry key = key(config.dataId(), config.group());
+        ConfigVersion version = unaltered(config);
+        calls.await(calls.start(() -> {
+            core.configs().markGood(key, version);
+            return CompletableFuture.completedFuture(null);
+        }));
+    }
+
+    private static ConfigVersion unaltered(Config config) {
         if (!ConfigVersion.md5(config.text()).equals(config.md5())
                 || config.type().contains("\n")) {
             throw ClientOptions.invalid("config", "an altered one", "an entry as it was read");
         }
+        return new ConfigVersion(config, 0);
+    }
+
+    @Override
+    public void saveSnapshot(ConfigSnapshot snapshot) {
+        Map<Entry, ConfigVersion> states = new HashMap<>();
+        snapshot.entries().forEach((name, state) -> {
+            String[] parts = name.split("/", 2);
+            if (parts.length != 2) {
+                throw ClientOptions.invalid("snapshot", name, "names such as GROUP/dataId");
+            }
+            states.put(
+                    key(parts[1], parts[0]),
+                    state.map(DefaultConfigService::unaltered).orElse(ConfigVersion.ABSENT));
+        });
         calls.await(calls.start(() -> {
-            core.configs().markGood(key, config);
+            core.snapshots().save(states);
             return CompletableFuture.completedFuture(null);
         }));
+    }
+
+    @Override
+    public List<ConfigSnapshot> loadSnapshots() {
+        return calls.await(calls.start(() -> core.snapshots().load(), DISK_MAX), DISK_MAX);
     }
 
     @Override
@@ -155,7 +185,9 @@ final class DefaultConfigService implements ConfigService {
     private CompletableFuture<Void> addListener(Entry key, ConfigListener listener) {
         Executor executor = listener.executor();
         Runnable after = listener.afterChanges();
-        return calls.start(() -> core.configs().subscribe(this, key, listener, executor, after, core.callMax()));
+        boolean fromDisk = listener.acceptsDiskCopy();
+        return calls.start(
+                () -> core.configs().subscribe(this, key, listener, executor, after, fromDisk, core.callMax()));
     }
 
     @Override

@@ -24,6 +24,14 @@ public interface ConfigListener {
      */
     void onChange(Optional<Config> now);
 
+    /**
+     * Returns whether the first state may come from the disk. If not, the first call waits for a server. Called by each
+     * call that subscribes.
+     */
+    default boolean acceptsDiskCopy() {
+        return true;
+    }
+
     /** Returns the executor for callbacks, or null for the client's threads. Called by each call that subscribes. */
     default @Nullable Executor executor() {
         return null;

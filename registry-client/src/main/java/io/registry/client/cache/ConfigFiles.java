@@ -5,6 +5,7 @@ import io.registry.client.runtime.ClientRuntime;
 import io.registry.client.server.ServerAddress;
 import io.registry.proto.payload.ConfigRequest.Entry;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -16,9 +17,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,6 +28,9 @@ import org.slf4j.LoggerFactory;
  * atomically. A file has the lines data id, group, type, MD5 and modification time, and then the text. An empty
  * file with the suffix {@code .absent} records that an entry does not exist.
  *
+ * <p>Changes of several entries go into a journal first, which is deleted once all their files are replaced. A read
+ * replays the journals that a crash or a failure has left, so it finds all of such changes or none.
+ *
  * <p><b>Threading</b>: for the client loop. Files are read and written on the I/O thread, in the order of the calls.
  */
 public final class ConfigFiles {
@@ -36,6 +39,7 @@ public final class ConfigFiles {
 
     private static final int HEADER_LINES = 5;
     private static final String ABSENT = ".absent";
+    private static final String JOURNAL = ".journal";
     /** An application may ask for any number of names. After so many new records of absence, only as many remain. */
     private static final int ABSENCES_KEPT = 1_000;
 
@@ -45,10 +49,11 @@ public final class ConfigFiles {
     private final ClientRuntime runtime;
     private final Path directory;
 
-    /** Only the latest change of each entry, so that a slow disk does not fill the memory. */
-    private final Map<Entry, Change> pending = new ConcurrentHashMap<>();
+    /** Only the latest change of each entry, so that a slow disk does not fill the memory. Guarded by itself. */
+    private final Map<Entry, Change> pending = new HashMap<>();
 
-    private final Set<Entry> failed = ConcurrentHashMap.newKeySet();
+    /** What could not be written. It is part of each later write. Used on the I/O thread. */
+    private final Map<Entry, ConfigVersion> unwritten = new HashMap<>();
 
     /** Suppresses repeated warnings until a write succeeds. Used on the I/O thread. */
     private boolean failing;
@@ -67,113 +72,178 @@ public final class ConfigFiles {
         this.directory = parent.resolve(labels.isEmpty() ? registry : registry + "+" + ServiceFiles.digest(labels));
     }
 
-    /** Writes an entry's copy, or replaces it by a record of absence. */
-    public void save(Entry key, ConfigVersion version) {
-        schedule(key, new Change(version, true));
+    public Path directory() {
+        return directory;
+    }
+
+    /** Writes the copies of entries together, or replaces them by records of absence. */
+    public void save(Map<Entry, ConfigVersion> states) {
+        schedule(states, true);
     }
 
     /** As {@link #save}, but only for an entry that has a copy. */
     public void update(Entry key, ConfigVersion version) {
-        schedule(key, new Change(version, false));
+        schedule(Map.of(key, version), false);
     }
 
-    /** Returns the entries whose copy could not be changed since the last call. */
-    public List<Entry> takeFailed() {
-        List<Entry> taken = List.copyOf(failed);
-        taken.forEach(failed::remove);
-        return taken;
+    /** Writes what has failed before, as far as it is still in use. {@code used} runs on the I/O thread. */
+    public void retry(Predicate<Entry> used) {
+        runtime.files().execute(() -> {
+            unwritten.keySet().removeIf(used.negate());
+            flush();
+        });
     }
 
     /** Reads an entry's copy. The result completes on the loop; it is empty if the copy is missing or damaged. */
     public CompletableFuture<Optional<ConfigVersion>> load(Entry key) {
         CompletableFuture<Optional<ConfigVersion>> result = new CompletableFuture<>();
         runtime.files().execute(() -> {
+            newestFirst(directory, "*" + JOURNAL).forEach(this::replay);
             Optional<ConfigVersion> copy = Optional.ofNullable(read(key));
             runtime.loop().execute(() -> result.complete(copy));
         });
         return result;
     }
 
-    private void schedule(Entry key, Change change) {
-        pending.merge(key, change, (old, now) -> new Change(now.version, old.create || now.create));
-        runtime.files().execute(() -> flush(key));
+    private void schedule(Map<Entry, ConfigVersion> states, boolean create) {
+        if (states.isEmpty()) {
+            return;
+        }
+        synchronized (pending) {
+            states.forEach((key, version) -> pending.merge(
+                    key, new Change(version, create), (old, now) -> new Change(version, old.create || create)));
+        }
+        runtime.files().execute(this::flush);
     }
 
-    private void flush(Entry key) {
-        Change change = pending.remove(key);
-        if (change == null) {
+    private void flush() {
+        Map<Entry, Change> changes;
+        synchronized (pending) {
+            changes = Map.copyOf(pending);
+            pending.clear();
+        }
+        changes.forEach((key, change) -> {
+            if (change.create || unwritten.containsKey(key) || modifiedMillis(key) != 0) {
+                unwritten.put(key, change.version);
+            }
+        });
+        if (unwritten.isEmpty()) {
             return;
         }
-        Path file = file(key);
-        if (!change.create && !Files.exists(file) && !Files.exists(absence(file))) {
-            return;
-        }
-        Config config = change.version.config();
         try {
-            if (config == null) {
-                // First, so that a full disk does not keep a deleted text.
-                Files.deleteIfExists(file);
-                writeAbsence(file);
-            } else {
-                write(file, config, change.version.modifiedMillis());
-                Files.deleteIfExists(absence(file));
+            createDirectory(directory);
+            Path journal = directory.resolve(StateFile.name(unwritten.keySet()) + JOURNAL);
+            if (unwritten.size() > 1) {
+                StateFile.write(journal, unwritten);
             }
-            failing = false;
+            unwritten.entrySet().removeIf(state -> tryToWrite(state.getKey(), state.getValue()));
+            if (unwritten.isEmpty()) {
+                Files.deleteIfExists(journal);
+                failing = false;
+            }
         } catch (IOException e) {
-            failed.add(key);
-            if (!failing) {
-                failing = true;
-                log.warn("cannot update the disk copy: dataId={} file={} cause={}", key.dataId(), file, e.toString());
+            warn(e);
+        }
+    }
+
+    private boolean tryToWrite(Entry key, ConfigVersion version) {
+        try {
+            write(key, version);
+            return true;
+        } catch (IOException e) {
+            warn(e);
+            return false;
+        }
+    }
+
+    private void warn(IOException failure) {
+        if (!failing) {
+            failing = true;
+            log.warn("cannot update the disk copy: directory={} cause={}", directory, failure.toString());
+        }
+    }
+
+    /** A copy that was written after the journal is the journal's, or a later one. */
+    private void replay(Path journal) {
+        long writtenMillis = journal.toFile().lastModified();
+        try {
+            for (Map.Entry<Entry, ConfigVersion> state : StateFile.read(journal).entrySet()) {
+                if (modifiedMillis(state.getKey()) <= writtenMillis) {
+                    write(state.getKey(), state.getValue());
+                }
             }
+            Files.deleteIfExists(journal);
+        } catch (IOException e) {
+            warn(e);
         }
     }
 
-    private void writeAbsence(Path file) throws IOException {
-        createDirectory();
-        if (absences++ % ABSENCES_KEPT == 0) {
-            pruneAbsences();
-        }
-        Files.write(absence(file), new byte[0]);
+    /** Returns 0 for an entry without a copy. */
+    private long modifiedMillis(Entry key) {
+        return Math.max(
+                file(key).toFile().lastModified(), absence(file(key)).toFile().lastModified());
     }
 
-    private void pruneAbsences() throws IOException {
+    private void write(Entry key, ConfigVersion version) throws IOException {
+        Path file = file(key);
+        Config config = version.config();
+        if (config == null) {
+            // First, so that a full disk does not keep a deleted text.
+            Files.deleteIfExists(file);
+            createDirectory(directory);
+            if (absences++ % ABSENCES_KEPT == 0) {
+                prune(directory, "*" + ABSENT, ABSENCES_KEPT);
+            }
+            Files.write(absence(file), new byte[0]);
+            return;
+        }
+        String content = String.join(
+                "\n",
+                config.dataId(),
+                config.group(),
+                config.type(),
+                config.md5(),
+                Long.toString(version.modifiedMillis()),
+                config.text());
+        replace(file, content.getBytes(StandardCharsets.UTF_8));
+        Files.deleteIfExists(absence(file));
+    }
+
+    /** Returns nothing if the directory cannot be read. */
+    static List<Path> newestFirst(Path directory, String glob) {
         Map<Path, Long> written = new HashMap<>();
-        try (DirectoryStream<Path> records = Files.newDirectoryStream(directory, "*" + ABSENT)) {
-            for (Path each : records) {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, glob)) {
+            for (Path each : files) {
                 // Unlike Files, this tolerates a file that another process has just deleted.
                 written.put(each, each.toFile().lastModified());
             }
-        } catch (DirectoryIteratorException e) {
-            throw new IOException(e);
+        } catch (IOException | DirectoryIteratorException e) {
+            return List.of();
         }
-        List<Map.Entry<Path, Long>> oldest = written.entrySet().stream()
+        return written.entrySet().stream()
                 .sorted(Map.Entry.<Path, Long>comparingByValue().reversed())
-                .skip(ABSENCES_KEPT)
+                .map(Map.Entry::getKey)
                 .toList();
-        for (Map.Entry<Path, Long> each : oldest) {
-            Files.deleteIfExists(each.getKey());
+    }
+
+    static void prune(Path directory, String glob, int kept) throws IOException {
+        for (Path each : newestFirst(directory, glob).stream().skip(kept).toList()) {
+            Files.deleteIfExists(each);
         }
     }
 
-    private void createDirectory() throws IOException {
+    private static void createDirectory(Path directory) throws IOException {
         Files.createDirectories(directory);
         OwnerOnly.restrict(directory, "rwx------");
     }
 
-    private void write(Path file, Config config, long modifiedMillis) throws IOException {
-        createDirectory();
+    static void replace(Path file, byte[] content) throws IOException {
+        Path directory = file.resolveSibling("");
+        createDirectory(directory);
         Path unfinished = Files.createTempFile(directory, null, ".unfinished");
         try {
             OwnerOnly.restrict(unfinished, "rw-------");
-            String content = String.join(
-                    "\n",
-                    config.dataId(),
-                    config.group(),
-                    config.type(),
-                    config.md5(),
-                    Long.toString(modifiedMillis),
-                    config.text());
-            Files.writeString(unfinished, content, StandardOpenOption.WRITE, StandardOpenOption.DSYNC);
+            Files.write(unfinished, content, StandardOpenOption.WRITE, StandardOpenOption.DSYNC);
             Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         } finally {
             Files.deleteIfExists(unfinished);
@@ -203,8 +273,12 @@ public final class ConfigFiles {
         return file.resolveSibling(file.getFileName() + ABSENT);
     }
 
-    /** Names may be too long for a file, or differ only in case, as may those of namespaces. */
     private Path file(Entry key) {
-        return directory.resolve(ServiceFiles.digest(key.tenant() + "\n" + key.group() + "\n" + key.dataId()));
+        return directory.resolve(name(key));
+    }
+
+    /** Names may be too long for a file, or differ only in case, as may those of namespaces. */
+    static String name(Entry key) {
+        return ServiceFiles.digest(key.tenant() + "\n" + key.group() + "\n" + key.dataId());
     }
 }

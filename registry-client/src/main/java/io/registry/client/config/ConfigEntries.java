@@ -25,6 +25,7 @@ import io.registry.proto.payload.ConfigRequest.Entry;
 import io.registry.proto.payload.ServerAnswer;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -119,6 +120,8 @@ public final class ConfigEntries {
                 result.completeExceptionally(failure);
             } else if (!entry.answer(result)) {
                 entry.answerFromDisk(result, failure);
+            } else if (failure instanceof RegistryException known) {
+                entry.report(String.valueOf(known.getMessage()));
             }
         });
         return result;
@@ -131,6 +134,7 @@ public final class ConfigEntries {
             ConfigListener listener,
             @Nullable Executor executor,
             @Nullable Runnable after,
+            boolean acceptsDiskCopy,
             Duration max) {
         Tracked entry = track(key);
         boolean added = entry.subscriptions.stream().noneMatch(each -> each.is(owner, listener));
@@ -138,8 +142,8 @@ public final class ConfigEntries {
             String subject = entry.read.subject();
             ConfigCalls calls =
                     sharedCalls(owner, after).orElseGet(() -> new ConfigCalls(subject, executor, after, threads));
-            entry.subscriptions.add(
-                    new ConfigSubscription(owner, subject, listener, calls, loop::execute, entry::sendOutcome));
+            entry.subscriptions.add(new ConfigSubscription(
+                    owner, subject, listener, acceptsDiskCopy, calls, loop::execute, entry::sendOutcome));
         }
         if (listens.contains(key)) {
             entry.notifyListeners();
@@ -212,13 +216,11 @@ public final class ConfigEntries {
         }
     }
 
-    public void markGood(Entry key, Config config) {
-        Tracked entry = track(key);
-        ConfigVersion latest = entry.view.latest();
+    public void markGood(Entry key, ConfigVersion version) {
+        ConfigVersion latest = track(key).view.latest();
         // The entry may have been deleted while the application tried its text.
         if (latest == null || latest.config() != null) {
-            entry.marked = new ConfigVersion(config, 0);
-            good.save(key, entry.marked);
+            good.save(Map.of(key, version));
         }
     }
 
@@ -241,7 +243,6 @@ public final class ConfigEntries {
         entry.saved = null;
         files.update(key, version);
         if (version.config() == null) {
-            entry.marked = null;
             good.update(key, version);
         }
     }
@@ -272,18 +273,8 @@ public final class ConfigEntries {
 
     /** Retries failed disk writes, forgets unused entries, and checks the subscribed ones again. */
     public void tidy() {
-        for (Entry key : files.takeFailed()) {
-            Tracked entry = entries.get(key);
-            if (entry != null && entry.saved != null) {
-                files.save(key, entry.saved);
-            }
-        }
-        for (Entry key : good.takeFailed()) {
-            Tracked entry = entries.get(key);
-            if (entry != null && entry.marked != null) {
-                good.save(key, entry.marked);
-            }
-        }
+        files.retry(entries::containsKey);
+        good.retry(entries::containsKey);
         long oldestMillis = loop.nowMillis() - KEPT.toMillis();
         entries.values().removeIf(entry -> entry.subscriptions.isEmpty() && entry.usedMillis < oldestMillis);
         for (Tracked entry : entries.values()) {
@@ -352,11 +343,13 @@ public final class ConfigEntries {
         @Override
         public void release(List<Entry> keys) {
             Map<ConfigSubscription, ConfigVersion> states = new LinkedHashMap<>();
+            Map<Entry, ConfigVersion> unsaved = new HashMap<>();
             for (Entry key : keys) {
                 Tracked entry = track(key);
-                entry.save(entry.view.believed());
+                unsaved.putAll(entry.takeUnsaved(entry.view.believed()));
                 entry.addStates(states);
             }
+            files.save(unsaved);
             ConfigCalls.offer(states);
         }
     }
@@ -377,8 +370,14 @@ public final class ConfigEntries {
 
         /** What was last given to the disk; null if the copy may hold something else. */
         private @Nullable ConfigVersion saved;
-        /** The same for the good copy. */
-        private @Nullable ConfigVersion marked;
+
+        /** Whether a server has answered since the entry got listeners, and whether they have been given that state. */
+        private boolean wasAnswered;
+
+        private boolean live;
+
+        /** Why the last read was answered from memory; empty if a server answered it. */
+        private String trouble = "";
 
         private ClientLoop.Timer compareAgain = () -> {};
         private long usedMillis;
@@ -407,16 +406,19 @@ public final class ConfigEntries {
             view.answered(connection, version, isTrusted(connection, version));
             boolean wasStale = staleOn != null;
             staleOn = null;
+            trouble = "";
+            wasAnswered = !subscriptions.isEmpty();
             boolean isNew = !subscriptions.isEmpty() && (!listens.contains(key) || !md5().equals(before));
             if (isNew) {
                 // A first state need not wait, unless its listener takes it together with others.
-                boolean hold = offered == null
-                        ? subscriptions.stream().anyMatch(each -> each.calls().after() != null)
-                        : !md5().equals(offered.md5());
+                boolean hold = (!live
+                                && subscriptions.stream()
+                                        .anyMatch(each -> each.calls().after() != null))
+                        || (offered != null && !md5().equals(offered.md5()));
                 held.read(key, hold, listens.size() == (listens.contains(key) ? 1 : 0));
             }
             if (!held.holds(key)) {
-                save(version);
+                files.save(takeUnsaved(version));
             }
             if (subscriptions.isEmpty()) {
                 return;
@@ -436,15 +438,16 @@ public final class ConfigEntries {
             }
         }
 
-        private void save(@Nullable ConfigVersion version) {
-            if (version != null && version.equals(view.latest()) && !version.equals(saved)) {
-                saved = version;
-                files.save(key, version);
-                if (version.config() == null) {
-                    marked = version;
-                    good.save(key, version);
-                }
+        /** Returns a state that the caller must give to the disk, or nothing. */
+        private Map<Entry, ConfigVersion> takeUnsaved(@Nullable ConfigVersion version) {
+            if (version == null || !version.equals(view.latest()) || version.equals(saved)) {
+                return Map.of();
             }
+            saved = version;
+            if (version.config() == null) {
+                good.save(Map.of(key, version));
+            }
+            return Map.of(key, version);
         }
 
         private ConfigVersion version(ServerAnswer.Config answer) {
@@ -505,7 +508,10 @@ public final class ConfigEntries {
             ConfigVersion due = held.holds(key) ? offered : view.believed();
             if (due != null && !subscriptions.isEmpty()) {
                 offered = due;
-                subscriptions.forEach(each -> states.put(each, due));
+                live |= wasAnswered && !held.holds(key);
+                subscriptions.stream()
+                        .filter(each -> live || each.acceptsDiskCopy())
+                        .forEach(each -> states.put(each, due));
             }
         }
 
@@ -515,10 +521,12 @@ public final class ConfigEntries {
             usedMillis = loop.nowMillis();
             if (subscriptions.isEmpty()) {
                 if (held.holds(key)) {
-                    save(view.believed());
+                    files.save(takeUnsaved(view.believed()));
                 }
                 held.forget(key);
                 offered = null;
+                wasAnswered = false;
+                live = false;
                 if (listens.remove(key)) {
                     redo.changedInBackground(listens);
                 }
@@ -533,6 +541,14 @@ public final class ConfigEntries {
                 result.complete(Optional.ofNullable(latest.config()));
             }
             return latest != null;
+        }
+
+        /** A server that has lost an entry says in its error how to repair that. */
+        private void report(String cause) {
+            if (!cause.equals(trouble)) {
+                trouble = cause;
+                log.warn("using the last known state: {} cause={}", read.subject(), cause);
+            }
         }
 
         private void answerFromDisk(CompletableFuture<Optional<Config>> result, @Nullable Throwable failure) {

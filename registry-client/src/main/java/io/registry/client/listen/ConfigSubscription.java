@@ -18,6 +18,7 @@ public final class ConfigSubscription {
     private final Object owner;
     private final String subject;
     private final ConfigListener listener;
+    private final boolean acceptsDiskCopy;
     private final ConfigCalls calls;
     private volatile boolean ended;
 
@@ -43,6 +44,7 @@ public final class ConfigSubscription {
             Object owner,
             String subject,
             ConfigListener listener,
+            boolean acceptsDiskCopy,
             ConfigCalls calls,
             Executor loop,
             Runnable onOutcome) {
@@ -51,6 +53,7 @@ public final class ConfigSubscription {
         this.owner = owner;
         this.subject = subject;
         this.listener = listener;
+        this.acceptsDiskCopy = acceptsDiskCopy;
         this.calls = calls;
     }
 
@@ -60,6 +63,10 @@ public final class ConfigSubscription {
 
     public boolean isOf(Object otherOwner) {
         return owner == otherOwner;
+    }
+
+    public boolean acceptsDiskCopy() {
+        return acceptsDiskCopy;
     }
 
     public ConfigCalls calls() {

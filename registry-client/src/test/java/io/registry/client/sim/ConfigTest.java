@@ -1,17 +1,24 @@
 package io.registry.client.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.registry.api.ConfigService;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.model.Config;
+import io.registry.api.model.ConfigSnapshot;
 import io.registry.client.SimulatedServices;
 import io.registry.client.Transport;
+import io.registry.proto.payload.ConfigRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -198,6 +205,92 @@ class ConfigTest {
 
         world.crash();
         assertThat(startWithDisk(cache).getConfig("a").map(Config::text)).contains("one");
+    }
+
+    @Test
+    void aProcessThatEndsBetweenTheCopiesOfASetLeavesAllOfIt(@TempDir Path cache) throws IOException {
+        edit("a", "one");
+        edit("b", "one");
+        ConfigService first = startWithDisk(cache);
+        List.of("a", "b")
+                .forEach(dataId -> first.subscribe(
+                        dataId, now -> heard.add(now.orElseThrow().text())));
+        Path copy = files(cache).get(0);
+        byte[] old = Files.readAllBytes(copy);
+        FileTime written = Files.getLastModifiedTime(copy);
+        // No file can replace a directory that has one.
+        Files.delete(copy);
+        Path obstacle = Files.createDirectories(copy.resolve("obstacle"));
+
+        log.add(new SimConfigs.Change("a", "two"));
+        edit("b", "two");
+        world.await(() -> heard.size() == 4);
+        first.close();
+        Files.delete(obstacle);
+        Files.delete(copy);
+        Files.setLastModifiedTime(Files.write(copy, old), written);
+        world.crash();
+
+        ConfigService restarted = startWithDisk(cache);
+        assertThat(Stream.of("a", "b")
+                        .map(dataId -> restarted.getConfig(dataId).orElseThrow().text()))
+                .containsExactly("two", "two");
+        assertThat(files(cache)).hasSize(2);
+    }
+
+    private static List<Path> files(Path cache) throws IOException {
+        try (Stream<Path> files = Files.walk(cache)) {
+            return files.filter(Files::isRegularFile).toList();
+        }
+    }
+
+    @Test
+    void aRefusedReadErasesNoCopy(@TempDir Path cache) {
+        edit("a", "one");
+        ConfigService first = startWithDisk(cache);
+        first.markGood(first.getConfig("a").orElseThrow());
+        first.close();
+        edit("a", null);
+        world.server.configs().onRequest = request -> !(request instanceof ConfigRequest.Query);
+
+        for (int start = 0; start < 2; start++) {
+            try (ConfigService restarted = startWithDisk(cache)) {
+                assertThat(restarted.getConfig("a").map(Config::text)).contains("one");
+                var unused = restarted.subscribeAsync(
+                        "a", GROUP, now -> heard.add(now.orElseThrow().text()));
+                world.time.pass(61_000);
+                assertThat(restarted.getLastGood("a", GROUP)).isPresent();
+                assertThatThrownBy(() -> restarted.getConfig("b")).hasMessageEndingWith("no disk copy: simulated");
+            }
+        }
+        assertThat(heard).containsExactly("one", "one");
+    }
+
+    @Test
+    void snapshotsAreWholeAndBoundedAndBelongToOneApplication(@TempDir Path cache) throws IOException {
+        edit("a", "ü");
+        Config read = config.getConfig("a").orElseThrow();
+        ConfigService orders = startWithDisk(cache);
+        Path obstacle = Files.createFile(cache.resolve("public"));
+        orders.saveSnapshot(new ConfigSnapshot(Map.of("G/a", Optional.empty(), "G/b", Optional.empty())));
+        orders.saveSnapshot(new ConfigSnapshot(Map.of("G/a", Optional.of(read), "G/b", Optional.empty())));
+        Files.delete(obstacle);
+        world.time.pass(61_000);
+
+        Config copy = new Config("a", "G", "ü", "text", read.md5(), true);
+        assertThat(startWithDisk(cache).loadSnapshots())
+                .containsExactly(new ConfigSnapshot(Map.of("G/a", Optional.of(copy), "G/b", Optional.empty())));
+        ConfigService stock = new SimulatedServices(() -> world.runtime().withRealDisk())
+                .buildConfig(world.options(Transport.GRPC).appName("stock").cacheDirectory(cache));
+        assertThat(stock.loadSnapshots()).isEmpty();
+
+        Path file = files(cache).get(0);
+        Files.write(file, Arrays.copyOf(Files.readAllBytes(file), (int) Files.size(file) - 1));
+        assertThat(orders.loadSnapshots()).isEmpty();
+
+        IntStream.range(0, 20)
+                .forEach(i -> orders.saveSnapshot(new ConfigSnapshot(Map.of("G/e" + i, Optional.empty()))));
+        assertThat(files(cache)).hasSize(16);
     }
 
     @Test
