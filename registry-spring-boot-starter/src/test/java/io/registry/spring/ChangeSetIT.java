@@ -4,11 +4,19 @@ import static io.registry.spring.Applications.await;
 import static io.registry.spring.SharedRegistry.SERVER;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.registry.api.ConfigService;
+import io.registry.spring.internal.config.ImportStatus;
 import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -16,8 +24,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.context.event.ApplicationPreparedEvent;
 import org.springframework.context.ApplicationListener;
 import org.springframework.http.MediaType;
@@ -175,6 +186,153 @@ class ChangeSetIT extends WithImports {
         await("refreshed", () -> !changes(app).isEmpty());
         assertThat(beforeBeans).containsExactly("1");
         assertThat(changes(app)).containsExactly(Set.of("round", "other"));
+    }
+
+    private static String values(App app) {
+        return app.get("a") + " " + app.get("b");
+    }
+
+    /** Returns the values of an application that has got the registry's states, and has taken none of them. */
+    private static String heldBack(App app) {
+        app.awaitHeldBack("rejected");
+        assertThat(changes(app)).isEmpty();
+        String values = values(app);
+        app.context().close();
+        return values;
+    }
+
+    /** Returns once the application follows its entries. */
+    private App startInOutage(String imports, String... settings) {
+        SERVER.cut();
+        App app = start(imports, settings);
+        AtomicBoolean follows = new AtomicBoolean();
+        app.context().getBean(ImportStatus.class).watch(entries -> follows.set(!entries.isEmpty()));
+        await("subscribed", follows::get);
+        return app;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {IMPORTS, "registry:" + B + ",registry:" + A})
+    void aStartTakesNothingOfASetWithAMalformedContent(String imports) {
+        commit("a=1", "b=1");
+        stop(start(imports), A, "a=1");
+        commit("a=\\u12", "b=2");
+
+        assertThat(heldBack(start(imports))).isEqualTo("1 1");
+        App app = startInOutage(imports);
+        assertThat(values(app)).isEqualTo("1 1");
+
+        SERVER.mend();
+        app.awaitHeldBack("rejected");
+        commit("a=3", "b=2");
+        app.awaitValue("b", "2");
+        await("one refresh", () -> changes(app).equals(List.of(Set.of("a", "b"))));
+    }
+
+    @Test
+    void aStartInAnOutageTakesNothingOfARejectedSetThatDeletesAnEntry() {
+        String imports = "registry:" + A + ",optional:registry:" + B;
+        commit("a=1", "b=1");
+        App app = start(imports);
+        commit("a=2\nshop.limit=many", "");
+        app.awaitHeldBack("rejected");
+        stop(app, A, "a=1");
+
+        App restarted = startInOutage(imports);
+        assertThat(values(restarted)).isEqualTo("1 1");
+        SERVER.mend();
+        assertThat(heldBack(restarted)).isEqualTo("1 1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"orders", "stock"})
+    void anotherVersionOrApplicationLeavesNoPartOfASetInTheCopies(String other) {
+        String name = "spring.application.name=";
+        commit("a=1", "b=1");
+        stop(start(IMPORTS, name + "orders"), A, "a=1");
+        commit("a=2", "b=2");
+        stop(start("registry:" + B, name + other), B, "b=2");
+
+        App app = startInOutage(IMPORTS, name + "orders");
+        assertThat(values(app)).isEqualTo("1 1");
+        assertThat(start("registry:" + B, name + other).get("b")).isEqualTo("2");
+
+        SERVER.mend();
+        await("one refresh", () -> changes(app).equals(List.of(Set.of("a", "b"))));
+    }
+
+    @Test
+    void twoProcessesOfAnApplicationLeaveOneState() {
+        commit("a=1", "b=1");
+        App one = start(IMPORTS);
+        App two = start(IMPORTS, "registry.client.redo-interval=4s");
+        commit("a=2", "b=2");
+        List.of(one, two).forEach(app -> app.awaitValue("b", "2"));
+        List.of(one, two).forEach(app -> stop(app, A, "a=2"));
+
+        assertThat(values(startInOutage(IMPORTS))).isEqualTo("2 2");
+    }
+
+    @Test
+    void aNewImportIsNotJoinedToCopiesThatAreOlder() {
+        publish(A, "a=1");
+        stop(start("registry:" + A), A, "a=1");
+        publish(A, "a=\\u12");
+        publish(B, "b=2");
+
+        assertThatThrownBy(() -> start(IMPORTS))
+                .hasMessageContainingAll(A, "has never run with [registry:DEFAULT_GROUP/" + B);
+        assertThat(start("registry:" + A + ",optional:registry:none.yaml").get("a"))
+                .isEqualTo("1");
+    }
+
+    @Test
+    void aStartGoesBackToTheImportsOfItsCopies() {
+        publish("old.properties", "c=old");
+        publish("new.properties", "c=new");
+        String imports = "registry:" + A + ",registry:" + B;
+        commit("a=1", "b=1\nspring.config.import=registry:old.properties");
+        stop(start(imports), A, "a=1");
+        commit("a=\\u12", "b=2\nspring.config.import=registry:new.properties");
+
+        App app = start(imports);
+
+        assertThat(app.get("c")).isEqualTo("old");
+        assertThat(heldBack(app)).isEqualTo("1 1");
+    }
+
+    /** Writes what version 2.0.0 has left: a latest and a good copy of each entry, and of the absent ones of the profile. */
+    @Test
+    void theCopiesOfSingleEntriesServeAnApplicationWithoutASnapshot() throws IOException {
+        for (String copy : List.of("config a=2", "config b=2", "config-good a=1", "config-good b=1")) {
+            String content = copy.substring(copy.indexOf(' ') + 1);
+            String dataId = content.charAt(0) + ".properties";
+            Path servers = Files.createDirectories(directory
+                    .resolve("cache/" + namespace + "/" + copy.substring(0, copy.indexOf(' ')))
+                    .resolve(URLEncoder.encode(SERVER.serverAddr(), UTF_8)));
+            String group = namespace + "\nDEFAULT_GROUP\n";
+            Files.createFile(servers.resolve(sha256(group + dataId.replace(".", "-default.")) + ".absent"));
+            Files.writeString(
+                    servers.resolve(sha256(group + dataId)),
+                    String.join(
+                            "\n",
+                            dataId,
+                            "DEFAULT_GROUP",
+                            "text",
+                            DigestUtils.md5DigestAsHex(content.getBytes(UTF_8)),
+                            "1",
+                            content));
+        }
+
+        assertThat(values(startInOutage(IMPORTS))).isEqualTo("1 1");
+    }
+
+    private static String sha256(String text) {
+        try {
+            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8)), 0, 16);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     @Test

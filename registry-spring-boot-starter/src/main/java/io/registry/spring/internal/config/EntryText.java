@@ -58,10 +58,6 @@ public record EntryText(@Nullable Config config, List<Document> documents) {
         return config == null;
     }
 
-    boolean isFromDisk() {
-        return config != null && config.fromDisk();
-    }
-
     boolean isSameAs(EntryText other) {
         return is(other.config);
     }

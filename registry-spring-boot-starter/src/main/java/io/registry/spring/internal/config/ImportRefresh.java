@@ -97,20 +97,11 @@ public final class ImportRefresh implements ApplicationListener<ApplicationEvent
         imports.checkSettings(context.getEnvironment());
         if (imports.isEnabled()) {
             ImportRefresh refresh = new ImportRefresh(imports, files, levels, context);
-            refresh.catchUp();
+            imports.settle(refresh.change::attempt, refresh.sources::isImported);
             context.addApplicationListener(refresh);
             context.getBeanFactory().registerSingleton(STATUS_BEAN, refresh.status);
         } else {
             log.info("importing nothing from the registry, since registry.client.enabled is false");
-        }
-    }
-
-    /** Keeps the beans from being created with half of a change set. */
-    private void catchUp() {
-        Map<ImportedEntry, EntryText> texts = imports.changedMeanwhile();
-        if (!texts.isEmpty()) {
-            change.attempt(texts)
-                    .ifPresent(failure -> log.debug("starting with the texts as they were first read: {}", failure));
         }
     }
 
@@ -131,8 +122,11 @@ public final class ImportRefresh implements ApplicationListener<ApplicationEvent
         if (event instanceof ContextRefreshedEvent) {
             context.getBeanProvider(LoggingSystem.class)
                     .ifAvailable(logging -> logging.setLogLevel(YAML_LOGGER, LogLevel.INFO));
-            imports.started();
-            imports.entries().forEach(this::begin);
+            // Another process may have saved a later snapshot since.
+            if (!imports.started()) {
+                markGood();
+            }
+            imports.entries().stream().filter(sources::isImported).forEach(this::begin);
             started = true;
             // This also starts the thread, so that it has the application's class loader.
             thread.execute(this::reconcile);
@@ -165,17 +159,14 @@ public final class ImportRefresh implements ApplicationListener<ApplicationEvent
         if (!entry.text().isAbsent()) {
             log.info("imported {} from {}", entry, imports.source());
         }
-        markGood(entry);
     }
 
-    private void markGood(ImportedEntry entry) {
-        Config config = entry.text().config();
+    private void markGood() {
         try {
-            if (config != null) {
-                imports.service().markGood(config);
-            }
+            imports.copies()
+                    .save(imports.entries().stream().filter(sources::isImported).toList());
         } catch (RegistryException e) {
-            report("cannot keep the text of " + entry + " as good", e.getMessage());
+            report("cannot keep the imported entries as good", e.getMessage());
         }
     }
 
@@ -288,12 +279,9 @@ public final class ImportRefresh implements ApplicationListener<ApplicationEvent
                 begin(entry);
             } else if (texts.containsKey(entry)) {
                 log.info("{} has changed", entry);
-                // A copy that the start has passed over may be the one that failed an earlier start.
-                if (!entry.text().isFromDisk()) {
-                    markGood(entry);
-                }
             }
         }
+        markGood();
         return true;
     }
 
@@ -301,6 +289,7 @@ public final class ImportRefresh implements ApplicationListener<ApplicationEvent
     private void updateFollowers() {
         imports.log();
         boolean settled = waiting().isEmpty();
+        Object firstStates = new Object();
         for (ImportedEntry entry : imports.entries()) {
             boolean imported = sources.isImported(entry);
             boolean dropped = !imported && (settled || !entry.state().followed());
@@ -313,7 +302,7 @@ public final class ImportRefresh implements ApplicationListener<ApplicationEvent
                     follower.end();
                 }
             } else if (follower == null) {
-                follower = new Follower(entry);
+                follower = new Follower(entry, firstStates);
                 followers.put(entry, follower);
                 follower.subscribe();
             } else if (!imported && !follower.wanted.isSameAs(entry.text())) {
@@ -375,7 +364,7 @@ public final class ImportRefresh implements ApplicationListener<ApplicationEvent
         private boolean ended;
 
         /** Shared by the followers whose states have arrived together. */
-        private Object changeSet = new Object();
+        private Object changeSet;
 
         /** Whether the application lacked the state before the last one. */
         private boolean wasBehind;
@@ -383,8 +372,9 @@ public final class ImportRefresh implements ApplicationListener<ApplicationEvent
         /** Whether the first state is still to come, which may belong to a change set. */
         private boolean starting = true;
 
-        Follower(ImportedEntry entry) {
+        Follower(ImportedEntry entry, Object changeSet) {
             this.entry = entry;
+            this.changeSet = changeSet;
             this.wanted = entry.text();
             this.received = Optional.ofNullable(wanted.config());
         }
@@ -501,6 +491,12 @@ public final class ImportRefresh implements ApplicationListener<ApplicationEvent
             return thread;
         }
 
+        /** The client's copies follow the servers entry by entry, also for other applications. */
+        @Override
+        public boolean acceptsDiskCopy() {
+            return false;
+        }
+
         @Override
         public Runnable afterChanges() {
             return afterDelivery;
@@ -511,8 +507,9 @@ public final class ImportRefresh implements ApplicationListener<ApplicationEvent
             if (ended) {
                 return;
             }
+            // The first states count as one set, also if the client delivers one before the next is subscribed.
+            wasBehind = starting || isBehind();
             starting = false;
-            wasBehind = isBehind();
             delivered.add(this);
             received = now;
             try {

@@ -1,5 +1,6 @@
 package io.registry.spring.internal.config;
 
+import io.registry.api.ClientStatus;
 import io.registry.api.ConfigService;
 import io.registry.api.error.RegistryException;
 import io.registry.api.model.Config;
@@ -14,10 +15,12 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +32,9 @@ import org.springframework.core.env.Environment;
 /**
  * The entries that an application imports, and the client that reads them. Each is read once, so a refresh by Spring
  * Cloud needs no registry and never sees a text that was rejected.
+ *
+ * <p>If a start cannot use the registry's state of one entry, it takes the {@link GoodCopies} of all, since any of the
+ * others may have changed in the same commit. That includes those which Spring has loaded already: see {@link #settle}.
  *
  * <p><b>Threading</b>: the starting thread, and then one refresh at a time, add entries. Any thread may close.
  */
@@ -66,6 +72,15 @@ public final class Imports implements AutoCloseable {
 
     private volatile boolean started;
 
+    /** Null if the client is disabled. */
+    private final @Nullable GoodCopies copies;
+    /** The optional entries that a server has denied, for which no copy stands in. */
+    private final Set<String> denied = ConcurrentHashMap.newKeySet();
+    /** Why the start uses the good copies; null if it does not. */
+    private volatile @Nullable String fallback;
+    /** Whether a good copy has replaced a later state. */
+    private volatile boolean wentBack;
+
     /**
      * Creates imports that have read nothing.
      *
@@ -80,6 +95,7 @@ public final class Imports implements AutoCloseable {
         this.source = client.map(Client::source).orElse(DISABLED);
         this.properties = client.map(Client::properties).orElseGet(Properties::new);
         this.service = client.isPresent() ? ConfigFactory.createConfigService(properties) : null;
+        this.copies = service == null ? null : new GoodCopies(service, parser);
     }
 
     /** Says where the entries come from. */
@@ -93,6 +109,10 @@ public final class Imports implements AutoCloseable {
 
     ConfigService service() {
         return Objects.requireNonNull(service, DISABLED);
+    }
+
+    GoodCopies copies() {
+        return Objects.requireNonNull(copies, DISABLED);
     }
 
     public EntryParser parser() {
@@ -123,37 +143,81 @@ public final class Imports implements AutoCloseable {
         entries.remove(entry.location().name());
     }
 
-    /** From now on, an entry that cannot be read holds back the change that imports it. */
-    void started() {
+    /**
+     * From now on, an entry that cannot be read holds back the change that imports it.
+     *
+     * @return whether the application has started from a snapshot
+     */
+    boolean started() {
+        boolean fromSnapshot = fallback != null && copies().hasSnapshot();
+        fallback = null;
         started = true;
         impatient = true;
+        return fromSnapshot;
     }
 
     private EntryText read(ImportLocation location, boolean dispensable) {
+        copies().add(location);
         Optional<Config> current;
         try {
             current = current(location);
         } catch (RegistryException e) {
-            if (!dispensable || (started && e.isRetryable())) {
-                throw new IllegalStateException(
-                        "cannot import " + location.name() + " from " + source + ": " + e.getMessage(), e);
+            Optional<EntryText> good = e.isRetryable() ? goodCopy(location) : Optional.empty();
+            if (good.isPresent()) {
+                fallback = e.getMessage();
+                unlogged.add(() -> log.warn("using the last good text: {}", e.getMessage()));
+                return good.get();
             }
+            if (!dispensable || (started && e.isRetryable())) {
+                throw unreadable(location, e.getMessage(), e);
+            }
+            denied.add(location.name());
             unlogged.add(() -> log.warn("going on without the optional {}: {}", location.name(), e.getMessage()));
             return EntryText.ABSENT;
         }
-        if (current.isPresent() && current.get().fromDisk()) {
-            unlogged.add(() -> log.warn("no server has answered, using the disk copy: {}", location.name()));
-            // The newest copy may be well-formed, and still be one that the application could not bind.
-            Optional<EntryText> good = lastGood(location);
-            if (good.isPresent()) {
-                return good.get();
+        // An absence does not say where it comes from.
+        if (current.map(Config::fromDisk).orElseGet(() -> !isConnected())) {
+            if (started) {
+                throw unreadable(location, "no server has answered", null);
             }
+            fallback = "no server has answered for " + location.name();
+            current.ifPresent(copy -> unlogged.add(() -> logDiskCopy(location)));
         }
+        Optional<EntryText> good = fallback == null ? Optional.empty() : goodCopy(location);
         try {
-            return parser.parse(location, current);
+            EntryText text = good.orElseGet(() -> parser.parse(location, current));
+            wentBack |= !text.is(current.orElse(null));
+            return text;
         } catch (MalformedEntryException e) {
+            EntryText text = goodCopy(location).orElseThrow(() -> e);
+            fallback = e.getMessage();
+            wentBack = true;
             unlogged.add(() -> log.error("starting with the last good text: {}", e.getMessage()));
-            return lastGood(location).orElseThrow(() -> e);
+            return text;
+        }
+    }
+
+    private Optional<EntryText> goodCopy(ImportLocation location) {
+        return started ? Optional.empty() : copies().find(location, !location.optional());
+    }
+
+    private boolean isConnected() {
+        return service().status().state() == ClientStatus.State.CONNECTED;
+    }
+
+    private IllegalStateException unreadable(ImportLocation location, @Nullable String why, @Nullable Exception cause) {
+        return new IllegalStateException("cannot import " + location.name() + " from " + source + ": " + why, cause);
+    }
+
+    /** The client logs the error of a server that refuses the read, but Spring has dropped that line the first time. */
+    private void logDiskCopy(ImportLocation location) {
+        log.warn("no server has answered, using the disk copy: {}", location.name());
+        try {
+            if (isConnected()) {
+                service().getConfig(location.dataId(), location.group());
+            }
+        } catch (RegistryException e) {
+            log.warn("cannot read {}: {}", location.name(), e.getMessage());
         }
     }
 
@@ -167,7 +231,10 @@ public final class Imports implements AutoCloseable {
                 if (e.isRetryable() && System.nanoTime() - deadline >= 0) {
                     impatient = true;
                 }
-                if (!e.isRetryable() || impatient || Thread.currentThread().isInterrupted()) {
+                if (!e.isRetryable()
+                        || impatient
+                        || goodCopy(location).isPresent()
+                        || Thread.currentThread().isInterrupted()) {
                     throw e;
                 }
                 LockSupport.parkNanos(READ_AGAIN.toNanos());
@@ -176,14 +243,62 @@ public final class Imports implements AutoCloseable {
     }
 
     /**
+     * Keeps the beans from being created with half of a change set. Fails if the good copies cannot be used whole.
+     *
+     * @param change gives the application other texts, or returns why it cannot
+     */
+    void settle(Function<Map<ImportedEntry, EntryText>, Optional<?>> change, Predicate<ImportedEntry> isImported) {
+        Map<ImportedEntry, EntryText> later = changedMeanwhile();
+        if (!later.isEmpty()) {
+            change.apply(later)
+                    .ifPresent(failure -> log.debug("starting with the texts as they were first read: {}", failure));
+        }
+        if (fallback == null) {
+            return;
+        }
+        Map<ImportedEntry, EntryText> earlier = unlikeCopies(isImported);
+        if (!earlier.isEmpty()) {
+            wentBack = true;
+            Optional<?> failure = change.apply(earlier);
+            log();
+            if (failure.isPresent() || !unlikeCopies(isImported).isEmpty()) {
+                throw inPart("the application cannot go back to the good copies of " + earlier.keySet());
+            }
+        }
+        List<ImportedEntry> uncopied = entries().stream()
+                .filter(entry -> isImported.test(entry) && !entry.text().isAbsent())
+                .filter(entry -> !copies().isInSnapshot(entry))
+                .toList();
+        if (wentBack && copies().hasSnapshot() && !uncopied.isEmpty()) {
+            throw inPart("the application has never run with " + uncopied);
+        }
+    }
+
+    /** Returns the good copies of the entries that have another text. */
+    private Map<ImportedEntry, EntryText> unlikeCopies(Predicate<ImportedEntry> isImported) {
+        Map<ImportedEntry, EntryText> unlike = new HashMap<>();
+        for (ImportedEntry entry : entries()) {
+            if (isImported.test(entry) && !denied.contains(entry.location().name())) {
+                copies().find(entry.location(), entry.state().required())
+                        .filter(good -> !good.isSameAs(entry.text()))
+                        .ifPresent(good -> unlike.put(entry, good));
+            }
+        }
+        return unlike;
+    }
+
+    private IllegalStateException inPart(String obstacle) {
+        return new IllegalStateException(fallback + "; " + obstacle
+                + ", so it might start with a part of a change set (expected: all entries readable and well-formed)");
+    }
+
+    /**
      * Returns the texts that have changed since they were read, if they belong to one state of the registry. Entries are
      * read one by one, so a change set may have fallen between two of them. None has if a further pass finds no change.
      */
-    Map<ImportedEntry, EntryText> changedMeanwhile() {
+    private Map<ImportedEntry, EntryText> changedMeanwhile() {
         Map<ImportedEntry, EntryText> changed = new HashMap<>();
-        if (entries.size() < 2
-                || impatient
-                || entries().stream().anyMatch(entry -> entry.text().isFromDisk())) {
+        if (entries.size() < 2 || impatient || fallback != null) {
             return changed;
         }
         try {
@@ -221,17 +336,6 @@ public final class Imports implements AutoCloseable {
         return false;
     }
 
-    /** Another application may have marked a text as good that this one cannot parse. */
-    private Optional<EntryText> lastGood(ImportLocation location) {
-        try {
-            return Optional.of(parser.parse(location, service().getLastGood(location.dataId(), location.group())))
-                    .filter(text -> location.optional() || !text.isAbsent());
-        } catch (RegistryException | MalformedEntryException e) {
-            unlogged.add(() -> log.debug("no good copy: {}", e.getMessage()));
-            return Optional.empty();
-        }
-    }
-
     /** Logs what has happened while reading. */
     void log() {
         for (Runnable line = unlogged.poll(); line != null; line = unlogged.poll()) {
@@ -242,6 +346,9 @@ public final class Imports implements AutoCloseable {
     /** Ends the imports of Spring Cloud's bootstrap file, once they are read. */
     public void endUnfollowed() {
         log();
+        if (isEnabled() && fallback != null && !unlikeCopies(any -> true).isEmpty()) {
+            throw inPart("Spring Cloud's bootstrap file has imported other entries already");
+        }
         log.warn(
                 "changes of {} arrive only with /actuator/refresh, since Spring Cloud's bootstrap file imports them"
                         + " (expected: spring.config.import in application.properties or application.yaml)",
