@@ -46,10 +46,10 @@ export function heldText(key, nid) {
 
 /**
  * Compares the details and texts of two entries; null stands for an absent one.
- * @param {Text | null} before @param {Text | null} after @param {string} beforeLabel @param {string} afterLabel
+ * @param {{dataId: string}} key @param {Text | null} before @param {Text | null} after @param {string} beforeLabel @param {string} afterLabel
  * @param {Set<number>} [picked] See `sideBySide`.
  */
-export function comparison(before, after, beforeLabel, afterLabel, picked) {
+export function comparison({dataId}, before, after, beforeLabel, afterLabel, picked) {
   /** @param {string | undefined} value */
   const shown = value => value || t('notSet');
   const details = DETAILS.map(([name, label]) =>
@@ -57,7 +57,7 @@ export function comparison(before, after, beforeLabel, afterLabel, picked) {
       ? nothing
       : html`<p class="detail">${t(label)} <del>${shown(before[name])}</del> → <ins>${shown(after[name])}</ins></p>`,
   );
-  return [details, sideBySide(before?.content ?? '', after?.content ?? '', {beforeLabel, afterLabel, picked})];
+  return [details, sideBySide(dataId, before?.content ?? '', after?.content ?? '', {beforeLabel, afterLabel, picked})];
 }
 
 /** Stores the text of a change again. @param {Key} key @param {string} nid @param {Entry | null} present */
@@ -72,7 +72,7 @@ export function rollBack(key, nid, present) {
     effect: () => [
       loaded(
         heldText(key, nid),
-        text => comparison(present, text, t(present ? 'storedText' : 'absentEntry'), t('afterwards')),
+        text => comparison(key, present, text, t(present ? 'storedText' : 'absentEntry'), t('afterwards')),
         configPermission('discover', key),
       ),
       audience(key),

@@ -7,7 +7,7 @@ import {language, t} from '../text.js';
 import {button, icon} from '../ui.js';
 import {END_NAMES, LineEnds} from './line-ends.js';
 import {drawOnlyRowsInView} from './long-lines.js';
-import {findSecrets, isRevealed, masked, revealButton} from './secrets.js';
+import {isRevealed, masked, Masks, revealButton} from './secrets.js';
 
 const ROOT = 'console/lib/ace-builds';
 const BOM = /^\uFEFF+/;
@@ -121,10 +121,12 @@ export class Code {
   #pending = false;
   /** @type {{verdict: Verdict, marker: number} | undefined} */
   #marked;
-  /** Found again after each change. @type {ReturnType<typeof findSecrets> | undefined} */
-  #found;
-  /** Unknown after a change, which may move the masks of other lines. @type {boolean | undefined} */
-  #drawnMasked;
+  #masks = new Masks();
+  #dataId = '';
+  /** The lines, joined. @type {string | undefined} */
+  #joined;
+  /** A change may move the masks of other lines. @type {unknown} */
+  #drawnMasks;
 
   /** @param {string} text @param {(text: string) => void} changed */
   constructor(text, changed) {
@@ -162,7 +164,7 @@ export class Code {
   }
 
   #secrets() {
-    return (this.#found ??= findSecrets(this.#lines().join('\n')));
+    return this.#masks.rows(this.#dataId, (this.#joined ??= this.#lines().join('\n')));
   }
 
   /** Ace draws tokens, and edits its lines. A dot has the width of its character. @param {number} row @param {Ace.Token[]} tokens */
@@ -177,8 +179,7 @@ export class Code {
 
   #report() {
     this.#pending = false;
-    this.#found = undefined;
-    this.#drawnMasked = undefined;
+    this.#joined = undefined;
     const body = this.#ends.join(this.#lines());
     // A pasted text may bring its own mark.
     this.#changed(this.#keepsBom && !BOM.test(body) ? this.#bom + body : body);
@@ -204,15 +205,17 @@ export class Code {
     this.#marked = {verdict, marker: this.#session.addMarker(new ace.Range(row, 0, row, 1), 'malformed', 'fullLine')};
   }
 
-  /** @param {string} format @param {Verdict | undefined} error @param {boolean} readOnly */
-  view(format, error, readOnly) {
+  /** @param {string} dataId @param {string} format @param {Verdict | undefined} error @param {boolean} readOnly */
+  view(dataId, format, error, readOnly) {
+    this.#dataId = dataId;
     const editor = sharedEditor();
     const session = this.#session;
     editor.setSession(session);
     session.setMode(`ace/mode/${this.#plain ? 'text' : format}`);
     editor.setReadOnly(readOnly);
-    if (this.#drawnMasked !== !isRevealed()) editor.renderer.updateText();
-    this.#drawnMasked = !isRevealed();
+    const masks = !isRevealed() && this.#secrets();
+    if (this.#drawnMasks !== masks) editor.renderer.updateText();
+    this.#drawnMasks = masks;
     this.#mark(error);
     const {row, column} = editor.getCursorPosition();
     const setBom = (on = false) => {

@@ -5,7 +5,7 @@ import {language, t} from '../text.js';
 import {button} from '../ui.js';
 import {align} from './align.js';
 import {END_NAMES, linesOf} from './line-ends.js';
-import {isRevealed, maskedLines, revealButton} from './secrets.js';
+import {isRevealed, maskedLines, Masks, revealButton} from './secrets.js';
 
 const CONTEXT = 3;
 /** Shown at first, and with each click for more. */
@@ -17,19 +17,19 @@ const CHANGED_CHARS_MAX = 2_000;
 const WORD = /\r\n|\w+| +|[^]/gu;
 const UNSEEN = /\r\n|(?![\t ])[\p{Cc}\p{Cf}\p{Z}]/gu;
 
-/** @typedef {{before: string, after: string, beforeLabel: string, afterLabel: string, language: string, revealed: boolean,
+/** @typedef {{dataId: string, before: string, after: string, beforeLabel: string, afterLabel: string, language: string, revealed: boolean,
  *   picked?: Set<number>}} Sides */
 /** @typedef {{text: string, changed: boolean}} Piece */
 
 /**
  * Compares only when a text has changed, so a view may call this each time it renders.
- * @param {string} before @param {string} after @param {{beforeLabel: string, afterLabel: string, picked?: Set<number>}} labels
+ * @param {string} dataId @param {string} before @param {string} after @param {{beforeLabel: string, afterLabel: string, picked?: Set<number>}} labels
  *   With `picked`, each difference has a checkbox that adds its row to that set.
  */
-export function sideBySide(before, after, labels) {
+export function sideBySide(dataId, before, after, labels) {
   return before === after
     ? html`<p>${t('unchanged')}</p>`
-    : html`<text-diff .sides=${{before, after, ...labels, language, revealed: isRevealed()}}></text-diff>`;
+    : html`<text-diff .sides=${{dataId, before, after, ...labels, language, revealed: isRevealed()}}></text-diff>`;
 }
 
 /**
@@ -45,23 +45,27 @@ export function merged(before, after, picked, intoAfter) {
 }
 
 class TextDiff extends HTMLElement {
-  /** @type {Sides | undefined} */
-  #sides;
+  /** @type {object} */
+  #shown = {};
+  #before = new Masks();
+  #after = new Masks();
 
   /** @param {Sides} sides */
   set sides(sides) {
-    const old = this.#sides;
-    this.#sides = sides;
-    if (!old || Object.entries(sides).some(([name, value]) => Reflect.get(old, name) !== value)) show(sides, this);
+    const left = this.#before.rows(sides.dataId, sides.before);
+    const right = this.#after.rows(sides.dataId, sides.after);
+    const old = this.#shown;
+    const shown = (this.#shown = {...sides, left, right});
+    if (Object.entries(shown).some(([name, value]) => Reflect.get(old, name) !== value)) show(shown, this);
   }
 }
 
 customElements.define('text-diff', TextDiff);
 
-/** @param {Sides} sides @param {HTMLElement} host */
-function show({before, after, beforeLabel, afterLabel, picked}, host) {
+/** @param {Sides & Record<'left' | 'right', ReturnType<Masks['rows']>>} sides @param {HTMLElement} host */
+function show({before, after, beforeLabel, afterLabel, picked, left, right}, host) {
   const [a, b] = [linesOf(before), linesOf(after)];
-  const [left, right] = [maskedLines(before), maskedLines(after)];
+  const [old, fresh] = [maskedLines(before, left), maskedLines(after, right)];
   const pairs = align(a, b);
   const changes = pairs.filter(([i, j]) => a[i] !== b[j]);
   const [removed, added] = [changes.filter(([i]) => i >= 0).length, changes.filter(([, j]) => j >= 0).length];
@@ -103,7 +107,7 @@ function show({before, after, beforeLabel, afterLabel, picked}, host) {
       at = Math.max(from + 1, next < 0 ? pairs.length : next);
       rows.push(
         at === from + 1
-          ? row(pair, a[pair[0]] === b[pair[1]], left.lines[pair[0]], right.lines[pair[1]], checkbox(from, pair))
+          ? row(pair, a[pair[0]] === b[pair[1]], old[pair[0]], fresh[pair[1]], checkbox(from, pair))
           : more(t('equalLines', at - from), () => open.fill(1, from, from + ROWS)),
       );
     }
@@ -116,7 +120,7 @@ function show({before, after, beforeLabel, afterLabel, picked}, host) {
           </div>
           ${rows}
         </div>
-        ${left.hasSecrets || right.hasSecrets ? revealButton() : nothing}`,
+        ${left.size || right.size ? revealButton() : nothing}`,
       host,
     );
   }

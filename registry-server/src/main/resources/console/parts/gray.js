@@ -78,9 +78,12 @@ function about(release) {
   };
 }
 
-/** @param {Entry | null} plain @param {string} content @param {string} label */
-export const differenceTo = (plain, content, label) =>
-  sideBySide(plain?.content ?? '', content, {beforeLabel: t(plain ? 'gray.plain' : 'absentEntry'), afterLabel: label});
+/** @param {{dataId: string}} key @param {Entry | null} plain @param {string} content @param {string} label */
+export const differenceTo = ({dataId}, plain, content, label) =>
+  sideBySide(dataId, plain?.content ?? '', content, {
+    beforeLabel: t(plain ? 'gray.plain' : 'absentEntry'),
+    afterLabel: label,
+  });
 
 /** @param {string} list */
 const items = list => list.split(',').flatMap(item => item.trim() || []);
@@ -296,7 +299,7 @@ export function promote(release, plain) {
     effect: () => [
       html`<p>${t('gray.promoteEffect')}</p>`,
       release.replacesEdit ? notice('warn', t('gray.replacesEdit')) : nothing,
-      differenceTo(plain, release.content, t('afterwards')),
+      differenceTo(release, plain, release.content, t('afterwards')),
       audience(release, grayName),
     ],
     calls: ({message}) => ({

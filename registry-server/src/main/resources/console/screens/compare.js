@@ -247,6 +247,7 @@ function sides(mine, theirs) {
       stateName(state, mine.namespaceId, theirs.namespaceId),
       [
         comparison(
+          {dataId: mine.dataId ?? ''},
           stored(mine),
           stored(theirs),
           namespaceName(mine.namespaceId),
@@ -300,7 +301,7 @@ function copy(source, target, lead) {
     fields: [messageField()],
     effect: () => [
       lead(),
-      comparison(stored(target), entry, t('compare.now', into), t('compare.afterwards')),
+      comparison(entry, stored(target), entry, t('compare.now', into), t('compare.afterwards')),
       audience(entry),
     ],
     calls: ({message}) => changeEntry(entry, target, change, {message}),

@@ -147,7 +147,7 @@ export function view() {
       ${maySave(draft) ? nothing : notice('warn', t('readOnlyEntry', configPermission('operate', draft.key)))}
       ${differs() ? conflict(work, theirs ?? null) : nothing} ${encryption(draft)}
       ${key.dataId && !key.grayName ? leftOut(key) : nothing} ${key.grayName ? nothing : details(work, !key.dataId)}
-      ${work.code.view(format(draft), error, isCiphertext(draft.values))} ${verdict(work, error)}
+      ${work.code.view(draft.key.dataId, format(draft), error, isCiphertext(draft.values))} ${verdict(work, error)}
     </div>`,
   );
 }
@@ -324,11 +324,11 @@ function conflict(work, theirs) {
       t('editConflict'),
       [
         html`<div class="notice warn" role="alert">${theirs ? cause : absence(draft)}</div>`,
-        comparison(theirs, mine, t(theirs ? 'storedText' : 'absentEntry'), t('yourText')),
+        comparison(draft.key, theirs, mine, t(theirs ? 'storedText' : 'absentEntry'), t('yourText')),
         theirs && draft.base
           ? html`<details ?open=${[draft.base.content, mine.content].includes(theirs.content)}>
               <summary>${t('theirChange')}</summary>
-              ${comparison(draft.base, theirs, t('asOpened'), t('storedText'))}
+              ${comparison(draft.key, draft.base, theirs, t('asOpened'), t('storedText'))}
             </details>`
           : nothing,
       ],
@@ -346,7 +346,7 @@ function discard({draft}, back) {
     dangerous: true,
     effect: () => [
       html`<p>${t('discardEdits')}</p>`,
-      comparison(draft.base, filled(draft), t('asOpened'), t('yourText')),
+      comparison(draft.key, draft.base, filled(draft), t('asOpened'), t('yourText')),
     ],
     calls: () => [],
     done: () => leave(draft, back),
@@ -423,7 +423,7 @@ function confirmSave(work, syntax, toSome) {
       work.message = typed.message;
       return [
         slips(syntax?.warnings),
-        comparison(base, after, t(base ? 'storedText' : 'absentEntry'), t('yourText')),
+        comparison(key, base, after, t(base ? 'storedText' : 'absentEntry'), t('yourText')),
         syntax?.valid === false ? notice('warn', t('savingMalformed')) : nothing,
         more?.(),
       ];

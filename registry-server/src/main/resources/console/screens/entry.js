@@ -29,7 +29,7 @@ import {canWiden, differenceTo, followRelease, promote, ruleText, stop, widen} f
 import {linesOf} from '../parts/line-ends.js';
 import {failureNotice, stateCell, stateCounts} from '../parts/listener-states.js';
 import {hasNacosListeners} from '../parts/rollback.js';
-import {isRevealed, maskedLines, revealButton} from '../parts/secrets.js';
+import {isRevealed, maskedLines, Masks, revealButton} from '../parts/secrets.js';
 import {link, listing, redraw} from '../route.js';
 import {t, term} from '../text.js';
 import {
@@ -56,7 +56,10 @@ const SHOWN_LINES_MAX = 1_000;
 /** The latest changes may be those of gray releases. */
 const CHANGES_SEARCHED = 20;
 
-/** @type {WeakMap<Entry, {revealed: boolean, lines: unknown[], rest: number, hasSecrets: boolean}>} */
+/**
+ * @type {WeakMap<Entry, {revealed: boolean, lines: unknown[], rest: number, content: string, masks: Masks,
+ *   rows: ReturnType<Masks['rows']>}>}
+ */
 const drawn = new WeakMap();
 
 export function view() {
@@ -168,7 +171,7 @@ function releaseCard(key, release, plain, all) {
       </dl>`,
       loaded(
         result,
-        seen => seen && differenceTo(plain, seen.content, release.grayName),
+        seen => seen && differenceTo(key, plain, seen.content, release.grayName),
         configPermission('discover', key),
       ),
     ],
@@ -195,11 +198,12 @@ function readable({groupName, dataId, content}) {
 /** The colours follow once the editor has loaded. @param {Entry} entry */
 function linesToDraw(entry) {
   const known = drawn.get(entry);
-  if (known?.revealed === isRevealed()) return known;
-  const {lines: all, hasSecrets} = maskedLines(readable(entry));
-  const whole = all.join('');
+  const {content, masks} = known ?? {content: readable(entry), masks: new Masks()};
+  const rows = masks.rows(entry.dataId, content);
+  if (known?.revealed === isRevealed() && known.rows === rows) return known;
+  const whole = maskedLines(content, rows).join('');
   const lines = linesOf(whole.slice(0, SHOWN_CHARS_MAX)).slice(0, SHOWN_LINES_MAX);
-  const plain = {revealed: isRevealed(), lines, rest: whole.length - lines.join('').length, hasSecrets};
+  const plain = {revealed: isRevealed(), lines, rest: whole.length - lines.join('').length, content, masks, rows};
   drawn.set(entry, plain);
   const format = formatOf(entry.type, entry);
   if (format !== 'text') {
@@ -213,14 +217,14 @@ function linesToDraw(entry) {
 
 /** @param {Entry} entry @param {string} title */
 function text(entry, title) {
-  const {lines, rest, hasSecrets} = linesToDraw(entry);
+  const {lines, rest, rows} = linesToDraw(entry);
   return card(
     title,
     [
       html`<pre class="entry-text" tabindex="0">${lines.map(line => html`<span>${line}</span>`)}</pre>`,
       rest > 0 ? html`<small><a href=${link('edit', chosenEntry())}>${t('restInEditor', rest)}</a></small>` : nothing,
     ],
-    hasSecrets ? revealButton() : undefined,
+    rows.size ? revealButton() : undefined,
   );
 }
 

@@ -250,6 +250,7 @@ function showChange(row) {
   function changes(stored) {
     const [details, texts] = comparison(
       stored,
+      stored,
       {...stored, ...row.imported},
       t('import.stored'),
       t('import.inArchive'),

@@ -146,7 +146,7 @@ function showStep(namespaceId, {groupName, dataId, nid}, atMillis) {
   const dialog = openDialog(t('differences'));
   /** @param {Text | null} now @param {Text | null} then */
   const compared = (now, then) =>
-    comparison(now, then, t(now ? 'storedText' : 'absentEntry'), then ? time(atMillis) : t('absentEntry'));
+    comparison(key, now, then, t(now ? 'storedText' : 'absentEntry'), then ? time(atMillis) : t('absentEntry'));
   dialog.addEventListener('draw', () => {
     const past = nid ? heldText(key, nid) : {data: null};
     render(

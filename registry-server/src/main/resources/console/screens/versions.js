@@ -165,6 +165,7 @@ function listed(key, versions, present) {
   /** A release has no details of its own. @param {Text | null} old @param {Text | null} fresh */
   const compared = (old, fresh) =>
     comparison(
+      key,
       old,
       old && fresh && (from?.grayName || to.grayName) ? {...old, content: fresh.content} : fresh,
       label(from),

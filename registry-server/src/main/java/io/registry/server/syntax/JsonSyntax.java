@@ -16,10 +16,10 @@ final class JsonSyntax {
             .disable(JsonFactory.Feature.CANONICALIZE_PROPERTY_NAMES)
             .build();
 
-    /** The parts of Jackson's messages that speak of its classes and options. */
+    /** The parts of Jackson's messages that speak of its classes and options, or quote a value. */
     private static final Pattern INTERNALS =
             Pattern.compile(" \\((?:for \\w+ starting|start marker|not recognized as one|consider enabling).*"
-                    + "|: enable `.*|, from `[^`]*`| in [A-Z]+_[A-Z_]+$| in null$");
+                    + "|: enable `.*|, from `[^`]*`| in [A-Z]+_[A-Z_]+$| in null$|(?<=token) '[^']*'");
 
     private JsonSyntax() {}
 

@@ -1,5 +1,6 @@
 package io.registry.server.syntax;
 
+import io.registry.api.error.RegistryException;
 import io.registry.api.text.SavedText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -19,7 +20,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /**
  * The values of a text by their paths, which are spelled as in Spring: {@code db.hosts[0]}. A path in a second document
- * begins with {@code "#2 "}. Strings of JSON have quotes, since only there {@code "1"} differs from {@code 1}.
+ * begins with {@code "#2 "}. Strings of JSON have quotes, and those of YAML where Spring would read another value without.
  */
 final class KeyedText {
 
@@ -43,7 +44,7 @@ final class KeyedText {
         this.quote = quote;
     }
 
-    /** Returns null if the text is malformed or too large, or its format has no keys. */
+    /** Returns null if the text is malformed, too large or too slow to read, or its format has no keys. */
     static @Nullable SortedMap<String, String> of(Syntax syntax, String text, LongSupplier nanos) {
         List<@Nullable Object> documents = new ArrayList<>();
         if (text.length() > TEXT_CHARS_MAX
@@ -76,7 +77,7 @@ final class KeyedText {
                 }
             }
             return true;
-        } catch (JacksonException | IllegalArgumentException e) {
+        } catch (JacksonException | IllegalArgumentException | RegistryException e) {
             return false;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -99,11 +100,7 @@ final class KeyedText {
         } else if (node instanceof Object[] pair) {
             add(path, dot, Arrays.asList(pair));
         } else if (!dot.isEmpty() || !"".equals(node)) {
-            values.put(
-                    path,
-                    node instanceof String string
-                            ? quote + string + quote
-                            : node instanceof byte[] bytes ? Arrays.toString(bytes) : String.valueOf(node));
+            values.put(path, node instanceof String string ? quote + string + quote : String.valueOf(node));
         }
     }
 }

@@ -54,8 +54,8 @@ public enum Syntax {
             case PROPERTIES -> PropertiesSyntax.check(body, deadline, slips);
             case XML -> XmlSyntax.check(body, deadline);
         };
-        if (error != null && Secrets.precede(body, error)) {
-            // Parsers quote what they have stumbled over.
+        if (error != null && followsSecret(body, error)) {
+            // No message quotes a value, but some name the character at which the parser has stumbled.
             error = new SyntaxError(
                     error.line(),
                     error.column(),
@@ -63,5 +63,11 @@ public enum Syntax {
                     Fault.NEAR_SECRET.with());
         }
         return new SyntaxReport(error, error == null ? slips.warnings() : List.of());
+    }
+
+    private static boolean followsSecret(String text, SyntaxError error) {
+        String masked = Masks.SCREEN.content("", text);
+        String line = masked.lines().skip(error.line() - 1L).findFirst().orElse("");
+        return line.contains(Masks.MASK) && line.indexOf(Masks.MASK) <= error.column();
     }
 }

@@ -48,6 +48,8 @@ final class XmlSyntax extends DefaultHandler2 {
             return null;
         } catch (SAXException e) {
             String message = String.valueOf(e.getMessage()).replaceFirst("^JAXP\\d+: ", "");
+            // What the parser takes for a name may be a piece of a password with & or <.
+            message = message.contains("end-tag") ? message : message.replaceAll(" \"[\\p{L}_:][^\"]*\"", "");
             return e instanceof SAXParseException at && at.getLineNumber() > 0
                     ? new SyntaxError(
                             at.getLineNumber(), Math.max(1, at.getColumnNumber()), message, Fault.BAD_SYNTAX.with())

@@ -2,9 +2,11 @@ package io.registry.server.syntax;
 
 import io.registry.server.core.model.Fault;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.yaml.snakeyaml.DumperOptions;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.composer.Composer;
 import org.yaml.snakeyaml.constructor.AbstractConstruct;
@@ -16,6 +18,7 @@ import org.yaml.snakeyaml.error.YAMLException;
 import org.yaml.snakeyaml.events.Event;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
+import org.yaml.snakeyaml.nodes.NodeId;
 import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
 import org.yaml.snakeyaml.nodes.Tag;
@@ -38,35 +41,35 @@ final class YamlSyntax extends SafeConstructor {
     /** A line that is neither blank nor a comment. */
     private static final Pattern CONTENT = Pattern.compile("(?m)^[ -]*+([^#\\s].*+)");
 
-    private final Deadline deadline;
+    /** The start of a string that, without quotes, looks like a quoted or tagged one, or like an empty collection. */
+    private static final Pattern NO_STRING = Pattern.compile("[\"!]|\\[]$|\\{}$");
 
-    private YamlSyntax(LoaderOptions options, Deadline deadline) {
+    private final Resolver resolver = new WithoutDates();
+    private final Deadline deadline;
+    private final boolean asWritten;
+
+    private YamlSyntax(LoaderOptions options, Deadline deadline, boolean asWritten) {
         super(options);
+        this.asWritten = asWritten;
         this.deadline = deadline;
         setAllowDuplicateKeys(false);
         yamlConstructors.put(null, new CustomTag());
     }
 
     static @Nullable SyntaxError check(String text, Deadline deadline, Slips slips) {
-        return load(text, deadline, new YamlSlips(text, slips), new WithoutDates(), document -> {});
+        return load(text, deadline, new YamlSlips(text, slips), false, document -> {});
     }
 
-    /** Passes on each document as maps, lists and strings: a scalar stays as it is written. */
+    /** Passes on each document as maps, lists and strings. Two scalars are equal only if Spring reads them alike. */
     static @Nullable SyntaxError read(String text, Deadline deadline, Consumer<@Nullable Object> documents) {
-        Resolver onlyMerges = new Resolver() {
-            @Override
-            protected void addImplicitResolvers() {
-                addImplicitResolver(Tag.MERGE, MERGE, "<");
-            }
-        };
-        return load(text, deadline, event -> {}, onlyMerges, documents);
+        return load(text, deadline, event -> {}, true, documents);
     }
 
     private static @Nullable SyntaxError load(
             String text,
             Deadline deadline,
             Consumer<Event> observer,
-            Resolver resolver,
+            boolean asWritten,
             Consumer<@Nullable Object> each) {
         // YamlBounds and the limit on texts take the place of these.
         LoaderOptions options = new LoaderOptions();
@@ -77,8 +80,8 @@ final class YamlSyntax extends SafeConstructor {
         StreamReader reader = new StreamReader(deadline.reader(text));
         YamlBounds events = new YamlBounds(new ParserImpl(reader, options), observer);
         try {
-            YamlSyntax documents = new YamlSyntax(options, deadline);
-            documents.setComposer(new Composer(events, resolver, options));
+            YamlSyntax documents = new YamlSyntax(options, deadline, asWritten);
+            documents.setComposer(new Composer(events, documents.resolver, options));
             while (documents.checkData()) {
                 each.accept(documents.getData());
             }
@@ -94,7 +97,8 @@ final class YamlSyntax extends SafeConstructor {
                     : " (" + e.getContext() + " from line " + (start.getLine() + 1) + ")";
             return error(
                     e.getProblemMark() == null ? reader.getMark() : e.getProblemMark(),
-                    e.getProblem() + context,
+                    // A password that begins with * or ! is taken for one of these.
+                    String.valueOf(e.getProblem()).replaceFirst("(undefined (alias|tag handle)) .*", "$1") + context,
                     fault(e));
         } catch (ReaderException e) {
             String code = "U+%04X".formatted(e.getCodePoint());
@@ -166,12 +170,35 @@ final class YamlSyntax extends SafeConstructor {
             throw new Malformed("a number of more than " + NUMBER_CHARS_MAX + " characters", node.getStartMark());
         }
         try {
-            return super.constructObject(node);
+            return asWritten && node instanceof ScalarNode scalar ? written(scalar) : super.constructObject(node);
         } catch (MarkedYAMLException e) {
             throw e;
         } catch (YAMLException | IllegalArgumentException | ClassCastException | IndexOutOfBoundsException e) {
             throw new Malformed(
                     "not a valid " + node.getTag().getValue().replace(Tag.PREFIX, "!!"), node.getStartMark());
+        }
+    }
+
+    /** Returns a scalar as it is written, but with its quotes or tag only if they change what Spring reads. */
+    private String written(ScalarNode scalar) {
+        String text = scalar.getValue();
+        Tag implied = resolver.resolve(NodeId.scalar, text, true);
+        if (!scalar.getTag().equals(Tag.STR)) {
+            return scalar.getTag().equals(implied)
+                    ? text
+                    : scalar.getTag().getValue().replace(Tag.PREFIX, "!!") + " " + text;
+        }
+        boolean needsQuotes = implied.equals(Tag.STR) ? NO_STRING.matcher(text).lookingAt() : !survives(implied, text);
+        return needsQuotes ? '"' + text + '"' : text;
+    }
+
+    /** Returns whether a boolean, number or null prints as it is written, as 5 does and 010 does not. */
+    private boolean survives(Tag tag, String text) {
+        try {
+            Node plain = new ScalarNode(tag, text, null, null, DumperOptions.ScalarStyle.PLAIN);
+            return text.equals(Objects.toString(getConstructor(plain).construct(plain), ""));
+        } catch (YAMLException | IllegalArgumentException | IndexOutOfBoundsException e) {
+            return false;
         }
     }
 

@@ -437,7 +437,10 @@ class ConfigCommandsTest {
         file("G/a", "1\n3\u001b\n");
         file("G/new", "y\n");
 
-        assertThat(shell.run("config diff --prune", folder).is(1).out().lines())
+        assertThat(shell.run("config diff --prune --show-secrets", folder)
+                        .is(1)
+                        .out()
+                        .lines())
                 .containsExactly(
                         "--- a/G/a",
                         "+++ b/G/a",
@@ -885,7 +888,7 @@ class ConfigCommandsTest {
         Files.createSymbolicLink(folder.resolve("G/env"), file(".env", "hush"));
         Files.createSymbolicLink(folder.resolve("G/git"), file(".git/config", "hush"));
 
-        Shell.Ended ended = shell.run("config diff", folder).is(2);
+        Shell.Ended ended = shell.run("config diff --show-secrets", folder).is(2);
 
         assertThat(ended.out()).contains("+mounted").doesNotContain("hush");
         assertThat(ended.err()).contains("G/env: a link to a hidden", "G/git: a link to a hidden");

@@ -13,7 +13,11 @@ import io.registry.server.testkit.SharedServer;
 import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -22,8 +26,10 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.json.JsonMapper;
 
 /** The commands that say where a text is mentioned, what differs between namespaces, and who uses what. */
 @Tag("node")
@@ -51,7 +57,7 @@ class QuestionsTest {
     }
 
     private List<String> compare(String options) {
-        return shell.run(("config compare " + staging + " " + prod + " " + options).strip())
+        return shell.atTerminal("", ("config compare " + staging + " " + prod + " " + options).strip())
                 .out()
                 .replace(staging, "staging")
                 .replace(prod, "prod")
@@ -66,8 +72,11 @@ class QuestionsTest {
         put(staging, "B/cipher-db", "host=" + host + " hush");
         shell.ok("config gray start A/new canary --percent=5", "--text=" + "x".repeat(900) + host + "y".repeat(900));
 
-        List<String> lines =
-                shell.ok("config grep", host.replace("pg", "PG")).lines().toList();
+        List<String> lines = shell.atTerminal("", "config grep", host.replace("pg", "PG"))
+                .is(0)
+                .out()
+                .lines()
+                .toList();
 
         assertThat(lines).hasSize(4);
         assertThat(lines.get(0)).isEqualTo(prod + "/A/db.yaml:2: url: mysql://shop:********@" + host + "/shop");
@@ -80,7 +89,7 @@ class QuestionsTest {
                 .startsWith("[{\"namespaceId\":\"" + prod
                         + "\",\"groupName\":\"A\",\"dataId\":\"db.yaml\",\"lines\":[{\"number\":2,")
                 .doesNotContain("hush");
-        assertThat(shell.ok("config grep nothing -n", prod).lines()).containsExactly(prod + "/A/other:1: nothing");
+        assertThat(shell.ok("config grep nothing -n", prod).lines()).containsExactly(prod + "/A/other:1: ********");
         assertThat(shell.run("config grep absent -n", prod).is(1).err()).contains("may read there: 3");
         assertThat(shell.run("config grep", "hush".repeat(51)).is(2).err())
                 .contains("at most 200 characters")
@@ -123,6 +132,8 @@ class QuestionsTest {
             a.properties | u=x://a:hush@b~k v               | k:v                      | u: x://a:********@b in staging, missing in prod
             a.properties | a=1~#---~a=3                     | a=2~#---~a=3             | a: 1 in staging, 2 in prod
             a.json       | {"a":[{"b":1}],"c":{}}           | {"c":{},"a":[{"b":"1"}]} | a[0].b: 1 in staging, "1" in prod
+            a.yaml       | a: "000415"~b: "cache"           | a: 000415~b: cache       | a: "000415" in staging, 000415 in prod
+            a.properties | a=1~AbCdEf==                     | a=1                      | ********: = in staging, missing in prod
             a.yaml       | pwd: &p hushed~auth: *p          | pwd: hushed              | auth: ******** in staging, missing in prod
             """)
     void compareShowsTheKeysThatDiffer(String name, String ofStaging, String ofProd, String difference) {
@@ -130,6 +141,105 @@ class QuestionsTest {
         put(prod, "G/" + name, ofProd.replace('~', '\n'));
 
         assertThat(compare("")).containsExactly("G/" + name, "  " + difference);
+    }
+
+    @Test
+    void compareShowsWhereLongValuesDiffer() {
+        String hosts = "db,".repeat(1_000);
+        put(staging, "G/a.properties", "allow=" + hosts + "one," + hosts);
+        put(prod, "G/a.properties", "allow=" + hosts + "two," + hosts);
+
+        assertThat(compare("").get(1))
+                .matches("  allow: \\.{3}[db,]+one,[db,]+\\.{3} in staging, \\.{3}[db,]+two,[db,]+\\.{3} in prod");
+    }
+
+    @Test
+    void comparePairsGroupsAndNames() {
+        Map.of("G/cart-dev.yaml", 1, "G/cart-prod.yaml", 2, "G/a-dev.yaml", 3, "G/b-prod.yaml", 3, "G/b-e-prod.yaml", 3)
+                .forEach((name, limit) -> put(prod, name, "limit: " + limit));
+        put(prod, "H/cart-dev.yaml", "limit: 1 # the same");
+        put(prod, "H/cart-prod.yaml", "limit: 4");
+        put(staging, "H/cart.properties", "limit=1");
+        String both = "config compare " + prod + " " + prod;
+
+        assertThat(shell.run(both + " *-dev.yaml -g G --other-name *-prod.yaml")
+                        .is(1)
+                        .out()
+                        .lines())
+                .containsExactly(
+                        "G/a-dev.yaml: only in *-dev.yaml",
+                        "G/b-prod.yaml: only in *-prod.yaml",
+                        "G/b-e-prod.yaml: only in *-prod.yaml",
+                        "G/cart-dev.yaml and G/cart-prod.yaml",
+                        "  limit: 1 in *-dev.yaml, 2 in *-prod.yaml");
+        assertThat(shell.run(both + " cart* -g G --other-group H").is(1).out().lines())
+                .containsExactly("G/cart-prod.yaml and H/cart-prod.yaml", "  limit: 2 in G, 4 in H");
+        shell.ok(
+                "config compare",
+                prod,
+                staging,
+                "cart-dev.yaml",
+                "--group=G",
+                "--other-group=H",
+                "--other-name=cart.properties");
+        assertThat(shell.run(both + " *-dev.yaml --other-name prod.yaml").is(2).err())
+                .contains("as many *");
+        assertThat(shell.run(both + " --other-group H").is(2).err()).contains("--group with --other-group");
+    }
+
+    @Test
+    void aLogGetsKeysAndHarmlessValuesFromEveryCommand(@TempDir Path folder) throws IOException {
+        String content = "# hush%1$d\ndb:\n  login: hush%1$d\n  pool: %1$d\n";
+        put(prod, "G/a.yaml", content.formatted(1));
+        put(staging, "G/a.yaml", content.formatted(1));
+        put(prod, "G/rules", "[{\"app\":\"hush1\",\"path\":\"hush\"}]");
+        Path group = Files.createDirectory(folder.resolve("G"));
+        Files.writeString(group.resolve("a.yaml"), content.formatted(2));
+        Files.writeString(group.resolve("rules"), "[{\"app\":\"hush2\",\"path\":\"hush\"}]");
+
+        assertThat(shell.run("config diff", folder).is(1).out())
+                .contains("-  login: ********", "+  login: ********", "-  pool: 1", "+  pool: 2")
+                .contains("+  \"app\" : \"********\"", "\n   \"path\" : \"********\"");
+        assertThat(shell.atTerminal("", "config diff", folder).out()).contains("+  login: hush2");
+        assertThat(shell.with("CI", "true")
+                        .atTerminal("", "config diff", folder)
+                        .out())
+                .doesNotContain("hush");
+
+        String then = Instant.now().toString();
+        Await.until(
+                "the clock advances",
+                SOON,
+                () -> Instant.now().isAfter(Instant.parse(then).plusMillis(1)));
+        String applied = shell.ok("config apply --json", folder);
+        String id = JsonMapper.shared().readTree(applied).at("/changeSets/0").asString();
+        shell.ok("config gray start G/a.yaml canary --percent=5", "--text=" + content.formatted(3));
+        Files.writeString(group.resolve("a.yaml"), content.formatted(4));
+
+        for (String format : List.of("", " --json")) {
+            for (String command : List.of(
+                    "diff " + folder,
+                    "grep login -n " + prod,
+                    "compare " + staging + " " + prod,
+                    "history G/a.yaml --diff",
+                    "rollback G/a.yaml --dry-run",
+                    "undo --dry-run " + id,
+                    "rewind --dry-run --diff " + then)) {
+                Shell.Ended ended = shell.run("config " + command + format);
+                assertThat(ended.out() + ended.err())
+                        .as(command)
+                        .contains("login")
+                        .doesNotContain("hush");
+                assertThat(shell.run("config " + command + format + " --show-secrets")
+                                .out())
+                        .contains("hush");
+            }
+            for (String command : List.of("list", "gray list", "gray list G/a.yaml", "history G/a.yaml")) {
+                assertThat(shell.ok("config " + command + format)).as(command).doesNotContain("hush");
+            }
+        }
+        assertThat(shell.ok("config gray list G/a.yaml --json --show-secrets")).contains("hush3");
+        assertThat(applied).doesNotContain("hush");
     }
 
     @Test
@@ -259,12 +369,15 @@ class QuestionsTest {
             theirs.register("billing", "127.66.1.1", 80);
             Shell team = all.with("REGISTRY_CLI_USER", "team").with(ServerOptions.PASSWORD, "team");
 
-            assertThat(team.ok("config grep host").lines())
+            assertThat(team.ok("config grep host --show-secrets").lines())
                     .containsExactly(
                             "public/OURS/unused.yaml:1: host: a",
                             "public/OURS/used.yaml:1: host: a",
                             "staging/OURS/used.yaml:1: host: b");
-            assertThat(team.run("config compare staging public").is(1).out().lines())
+            assertThat(team.run("config compare staging public --show-secrets")
+                            .is(1)
+                            .out()
+                            .lines())
                     .containsExactly("OURS/used.yaml", "  host: b in staging, a in public");
             assertThat(team.run("config compare public other").is(2).err()).contains("403");
             assertThat(team.ok("config list --no-listeners").lines())

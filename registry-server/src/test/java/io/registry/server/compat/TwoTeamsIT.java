@@ -109,7 +109,7 @@ class TwoTeamsIT {
         for (TeamPipeline team : List.of(shop, stock)) {
             team.commit("begin", APP, app(10) + PARTNER, COMMON, common(0), "old.yaml", "pin: 1\n");
             assertThat(team.job("review", 0))
-                    .contains("+shop.limit: 10", "+mail.password: ********", "redis://shop:********@cache");
+                    .contains("+shop.limit: 10", "+mail.password: ********", "+cache.url: ********");
             assertThat(team.job("merge", 0)).contains("3 created, 0 updated, 0 deleted", "nobody listens");
         }
     }

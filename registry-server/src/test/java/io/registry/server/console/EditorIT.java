@@ -17,7 +17,6 @@ import io.registry.server.testkit.Http;
 import io.registry.server.testkit.TestServer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -328,17 +327,35 @@ class EditorIT extends BrowserSuite {
         tab.click("Show secrets").sees("hunter23");
     }
 
-    /** The samples mark what must be hidden. */
     @Test
-    void secretsAreFoundInEachFormat() throws IOException {
-        String samples = Files.readString(Path.of("src/test/resources/config/masked.txt"));
-        tab.go("deleted?namespaceId=" + NAMESPACE);
-        for (String sample : (samples + "====" + samples.replace("\n", "\r\n")).split("====", -1)) {
-            assertThat(page.evaluate(
-                            "async text => (await import('./console/parts/secrets.js')).maskedLines(text).lines.join('')",
-                            sample.replaceAll("[«»]", "")))
-                    .isEqualTo(sample.replaceAll("«.*?»", "••••••••"));
-        }
+    void masksSeeTheNameOfTheEntryAndWaitForTheServer() {
+        store("store.db.password", "hunter5");
+        store("nested.yaml", "host: db\r\nencrypt:\r\n  key: hunter6");
+        Locator body = page.locator("body");
+        String masks = "**/cs/config/masks";
+
+        tab.go(link("entry", "store.db.password")).sees("••••••••");
+        assertThat(body).not().containsText("hunter5");
+        tab.go(link("entry", "nested.yaml")).sees("host: db").sees("key: ••••••••");
+        tab.go(link("edit", "nested.yaml"));
+        Locator lines = page.locator(".ace_text-layer");
+        assertThat(lines).containsText("host: db");
+
+        List<Route> held = new ArrayList<>();
+        page.route(masks, held::add);
+        focusText("nested.yaml");
+        type("Control+End", "78");
+        press("Control+Home");
+        type("End", "2");
+        press("Enter");
+        page.keyboard().insertText("token: hunter7");
+
+        assertThat(lines).containsText(Pattern.compile("host: db2\\s*•{14}\\s*encrypt:\\s*key: •{9}$"));
+        held.forEach(Route::resume);
+        page.unroute(masks);
+        assertThat(lines).containsText("token: •••••••");
+        save("nested.yaml");
+        assertThat(stored("nested.yaml", "content")).contains("token: hunter7", "key: hunter678");
     }
 
     @Test

@@ -50,6 +50,7 @@ class CostTest {
             POST /v1/cs/configs/listener
             POST /v3/admin/cs/config/changes
             POST /v3/admin/cs/config/changes/check
+            POST /v3/admin/cs/config/masks
             POST /v3/admin/cs/config/syntax
             PUT /v1/ns/instance/metadata/batch
             DELETE /v1/ns/instance/metadata/batch

@@ -117,6 +117,7 @@ final class ConfigRoutes {
                 .get("/batches", lists.batchesOperation())
                 .get("/compare", lists.compareOperation())
                 .get("/compare/keys", lists.compareByKeyOperation())
+                .get("/compare/pairs", lists.comparePairsOperation())
                 .with(LIST)
                 .get("/grep", texts.operation());
         routes.under(List.of(ADMIN + "/batch", CONSOLE + "/batchDelete"), Access.PER_ITEM)

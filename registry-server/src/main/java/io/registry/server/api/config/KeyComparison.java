@@ -5,9 +5,10 @@ import io.registry.server.core.config.Encryption;
 import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.syntax.CheckQueue;
-import io.registry.server.syntax.Secrets;
+import io.registry.server.syntax.Masks;
 import io.registry.server.syntax.Syntax;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -21,7 +22,10 @@ import org.jspecify.annotations.Nullable;
 /** Tells in which keys the texts of two entries differ. Comments, order and layout do not count. */
 final class KeyComparison {
 
-    private static final int SHOWN_CHARS_MAX = 1_000;
+    private static final int KEY_CHARS_MAX = 1_000;
+
+    /** How much of two long values is shown before the place that differs. */
+    private static final int CONTEXT_CHARS = 60;
 
     /** A shorter value, such as {@code false}, equals a secret by chance. */
     private static final int SECRET_CHARS_MIN = 6;
@@ -46,29 +50,37 @@ final class KeyComparison {
 
     /** Returns null unless both can be read by key. The keys of an encrypted text are secrets too. */
     @Nullable
-    Result between(ConfigKey name, ConfigEntry here, ConfigEntry there, boolean showSecrets) {
-        boolean hidden = !showSecrets && (Encryption.isSecret(name, here) || Encryption.isSecret(name, there));
+    Result between(ConfigKey name, ConfigEntry here, ConfigKey otherName, ConfigEntry there, boolean showSecrets) {
+        boolean hidden = !showSecrets && (Encryption.isSecret(name, here) || Encryption.isSecret(otherName, there));
         Map<String, String> one = hidden ? null : values(name, here);
-        Map<String, String> other = one == null ? null : values(name, there);
+        Map<String, String> other = one == null ? null : values(otherName, there);
         if (one == null || other == null) {
             return null;
         }
         Set<String> keys = new TreeSet<>(one.keySet());
         keys.addAll(other.keySet());
         keys.removeIf(key -> Objects.equals(one.get(key), other.get(key)));
+        Masks masks = showSecrets ? Masks.NONE : Masks.SCREEN;
+        String names = name.dataId() + " " + otherName.dataId();
         // An alias of YAML gives a secret another key.
         Set<String> secrets = Stream.of(one, other)
                 .flatMap(values -> values.keySet().stream()
-                        .filter(key -> masked(values, key).equals(Secrets.MASK))
+                        .filter(key -> masked(masks, "", values, key).equals(Masks.MASK))
                         .map(values::get))
                 .filter(value -> value.length() >= SECRET_CHARS_MIN)
                 .collect(Collectors.toSet());
+        boolean properties = Syntax.of(here.type(), name.dataId()) == Syntax.PROPERTIES
+                || Syntax.of(there.type(), otherName.dataId()) == Syntax.PROPERTIES;
         List<Difference> listed = keys.stream()
                 .limit(EntryScan.ROWS_PER_TEXT_MAX)
-                .map(key -> new Difference(
-                        UntrustedText.truncate(showSecrets ? key : Secrets.mask(key), SHOWN_CHARS_MAX),
-                        shown(one, key, secrets, showSecrets),
-                        shown(other, key, secrets, showSecrets)))
+                .map(key -> {
+                    // In properties, any stray line is a key, also one of a pasted private key.
+                    boolean stray = properties && !key.contains(".") && isBare(one.get(key)) && isBare(other.get(key));
+                    return difference(
+                            stray && !showSecrets ? Masks.MASK : masks.content("", key),
+                            shown(masks, names, one, key, secrets),
+                            shown(masks, names, other, key, secrets));
+                })
                 .toList();
         return new Result(listed, keys.size() - listed.size());
     }
@@ -79,19 +91,30 @@ final class KeyComparison {
         return syntax == null || text == null ? null : parsing.values(syntax, text);
     }
 
-    private static @Nullable String shown(
-            Map<String, String> values, String key, Set<String> secrets, boolean showSecrets) {
-        String value = values.get(key);
-        return value == null
-                ? null
-                : UntrustedText.truncate(
-                        showSecrets ? value : secrets.contains(value) ? Secrets.MASK : masked(values, key),
-                        SHOWN_CHARS_MAX);
+    private static boolean isBare(@Nullable String value) {
+        return value == null || value.isEmpty() || value.equals("=");
     }
 
-    private static String masked(Map<String, String> values, String key) {
+    /** Of long values, this keeps the first place that differs. */
+    private static Difference difference(String key, @Nullable String here, @Nullable String there) {
+        int start = here != null && there != null && Math.max(here.length(), there.length()) > TextSearch.LINE_CHARS_MAX
+                ? Math.max(0, Arrays.mismatch(here.toCharArray(), there.toCharArray()) - CONTEXT_CHARS)
+                : 0;
+        return new Difference(
+                UntrustedText.truncate(key, KEY_CHARS_MAX),
+                here == null ? null : TextSearch.excerpt(here, start),
+                there == null ? null : TextSearch.excerpt(there, start));
+    }
+
+    private static @Nullable String shown(
+            Masks masks, String names, Map<String, String> values, String key, Set<String> secrets) {
+        String value = values.get(key);
+        return value == null ? null : secrets.contains(value) ? Masks.MASK : masked(masks, names, values, key);
+    }
+
+    private static String masked(Masks masks, String names, Map<String, String> values, String key) {
         // In a pair of name and value, the name says whether the value is a secret.
         String label = key.endsWith("value") ? values.get(key.replaceFirst("value$", "name")) + " " + key : key;
-        return Secrets.mask(label, Objects.requireNonNull(values.get(key)));
+        return masks.value(names, label, Objects.requireNonNull(values.get(key)));
     }
 }

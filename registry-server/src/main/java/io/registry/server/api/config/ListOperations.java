@@ -55,6 +55,10 @@ final class ListOperations {
                 .returns(NamespaceComparison.Report.class);
     }
 
+    Operation comparePairsOperation() {
+        return comparison.pairsOperation(search::consistentIfAsked);
+    }
+
     Operation compareByKeyOperation() {
         return comparison.byKeyOperation(search::consistentIfAsked);
     }

@@ -5,6 +5,7 @@ import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.Rule;
 import io.registry.server.core.config.ConfigNames;
 import io.registry.server.core.config.ConfigOperator;
+import io.registry.server.core.config.Encryption;
 import io.registry.server.core.config.EntryDifferences;
 import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
@@ -25,6 +26,7 @@ import java.util.EnumMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -75,10 +77,12 @@ final class NamespaceComparison {
     /** {@code id} is that of the entry in the first namespace. */
     record Row(@Nullable String id, String groupName, String dataId, String state, List<String> differences) {}
 
-    /** {@code keys} is left out unless both texts can be read by key; {@code omitted} counts further ones. */
+    /** {@code keys} is left out unless both texts can be read by key; {@code omitted} counts further ones. The other names are left out if they are the same. */
     record KeyRow(
             String groupName,
             String dataId,
+            @Nullable String otherGroupName,
+            @Nullable String otherDataId,
             String state,
             @Nullable List<KeyComparison.Difference> keys,
             int omitted) {}
@@ -102,55 +106,97 @@ final class NamespaceComparison {
         return Operation.of(
                         "Compares the texts of two namespaces by key: properties, YAML and JSON. Returns the entries that"
                                 + " differ, in parts.",
-                        consistentIfAsked.apply(this::compareByKey))
+                        consistentIfAsked.apply(call -> compareByKey(call, sameNames(call))))
                 .costing(ConfigParams::costOfScan)
                 .params(EntryFilter.PARAMS, OTHER, EntryScan.SHOW_SECRETS, EntryScan.CURSOR, ConfigParams.CONSISTENT)
                 .returns(EntryScan.class, KeyRow.class);
     }
 
-    /** Returns the names to compare in order, as keys of the first namespace. The route has authorized that one. */
-    private Iterator<ConfigKey> names(HttpCall call, SortedMap<ConfigKey, ConfigEntry> all, ConfigKey first) {
-        EntryFilter filter = call.params().get(EntryFilter.PARAMS);
-        String here = ConfigNames.namespace(filter.namespace());
-        String there = call.params().get(OTHER);
-        ConfigBatches.authorize(policy, call, Rule.BROWSE, List.of(in(there, filter.scope())));
-        configuration.checkComplete("more to compare");
-        Predicate<ConfigKey> readable = policy.readableEntries(call.caller());
-        Predicate<ConfigKey> inBoth = key -> readable.test(in(here, key)) && readable.test(in(there, key));
-        Stream<ConfigKey> ofHere =
-                filter.matches(all.tailMap(in(here, first)), inBoth).map(Map.Entry::getKey);
-        Stream<ConfigKey> onlyThere = ConfigKey.within(there, all).tailMap(in(there, first)).entrySet().stream()
-                .map(each -> Map.entry(in(here, each.getKey()), each.getValue()))
-                .filter(each -> !all.containsKey(each.getKey()) && inBoth.test(each.getKey()))
-                .filter(filter.test())
-                .map(Map.Entry::getKey);
-        return Iterators.mergeSorted(List.of(ofHere.iterator(), onlyThere.iterator()), Comparator.naturalOrder());
+    /** A route of its own, since an older member would ignore further parameters, and pair equal names. */
+    Operation pairsOperation(UnaryOperator<Handler> consistentIfAsked) {
+        return Operation.of(
+                        "Like compare/keys, but pairs two groups, or names such as *-dev.yaml and *-prod.yaml.",
+                        consistentIfAsked.apply(
+                                call -> compareByKey(call, sameNames(call).renamed(call.params()))))
+                .costing(ConfigParams::costOfScan)
+                .params(
+                        EntryFilter.PARAMS,
+                        OTHER,
+                        Pairing.GROUP,
+                        Pairing.DATA_ID,
+                        EntryScan.SHOW_SECRETS,
+                        EntryScan.CURSOR,
+                        ConfigParams.CONSISTENT)
+                .returns(EntryScan.class, KeyRow.class);
     }
 
-    private Response compareByKey(HttpCall call) {
-        String there = call.params().get(OTHER);
+    private static Pairing sameNames(HttpCall call) {
+        return Pairing.of(
+                call.params().get(EntryFilter.PARAMS).scope(), call.params().get(OTHER));
+    }
+
+    /** Returns the names to compare in order, as keys of the first side. The route has authorized that one. */
+    private Iterator<ConfigKey> names(
+            HttpCall call, Pairing pairing, SortedMap<ConfigKey, ConfigEntry> all, ConfigKey first) {
+        EntryFilter filter = call.params().get(EntryFilter.PARAMS);
+        ConfigKey start = in(pairing.here().namespace(), first);
+        String there = pairing.there().namespace();
+        ConfigBatches.authorize(policy, call, Rule.BROWSE, List.of(pairing.there()));
+        configuration.checkComplete("more to compare");
+        Predicate<ConfigKey> readable = policy.readableEntries(call.caller());
+        Predicate<ConfigKey> inBoth = key -> {
+            ConfigKey other = pairing.counterpart(key);
+            return other != null && readable.test(in(start.namespace(), key)) && readable.test(other);
+        };
+        Stream<ConfigKey> ofHere = filter.matches(all.tailMap(start), inBoth).map(Map.Entry::getKey);
+        SortedMap<ConfigKey, ConfigEntry> others = ConfigKey.within(there, all);
+        Stream<ConfigKey> onlyThere = (pairing.keepsNames() ? others.tailMap(in(there, first)) : others)
+                .entrySet().stream()
+                        .flatMap(each -> Stream.ofNullable(pairing.reversed().counterpart(each.getKey()))
+                                .map(key -> Map.entry(key, each.getValue())))
+                        .filter(each -> !all.containsKey(each.getKey()) && inBoth.test(each.getKey()))
+                        .filter(filter.test())
+                        .map(Map.Entry::getKey)
+                        .filter(key -> key.compareTo(start) >= 0);
+        return Iterators.mergeSorted(
+                List.of(ofHere.iterator(), (pairing.keepsNames() ? onlyThere : onlyThere.sorted()).iterator()),
+                Comparator.naturalOrder());
+    }
+
+    private Response compareByKey(HttpCall call, Pairing pairing) {
         boolean showSecrets = call.params().get(EntryScan.SHOW_SECRETS);
         SortedMap<ConfigKey, ConfigEntry> all = configuration.all();
-        return RecordJson.success(EntryScan.<KeyRow>of(names(call, all, EntryScan.first(call)), (key, rows) -> {
-            ConfigEntry one = all.get(key);
-            ConfigEntry other = all.get(in(there, key));
-            if (one == null || other == null) {
-                rows.add(new KeyRow(key.group(), key.dataId(), state(key, one, other).word, null, 0));
-                return 1 / ROWS_MAX;
-            }
-            if (!EntryDifferences.between(configuration.encryption(), key, one, other)
-                    .contains("content")) {
-                return 0;
-            }
-            KeyComparison.Result result = byKey.between(key, one, other, showSecrets);
-            if (result == null) {
-                rows.add(new KeyRow(key.group(), key.dataId(), State.DIFFERENT.word, null, 0));
-            } else if (!result.keys().isEmpty()) {
-                rows.add(new KeyRow(key.group(), key.dataId(), State.DIFFERENT.word, result.keys(), result.omitted()));
-            }
-            return (one.content().length() + other.content().length()) / PARSED_CHARS_MAX
-                    + (1 + (result == null ? 0 : result.keys().size())) / ROWS_MAX;
-        }));
+        return RecordJson.success(EntryScan.<KeyRow>of(
+                names(call, pairing, all, EntryScan.first(call)), (key, rows) -> {
+                    ConfigKey otherKey = Objects.requireNonNull(pairing.counterpart(key));
+                    ConfigEntry one = all.get(key);
+                    ConfigEntry other = all.get(otherKey);
+                    if (one == null || other == null) {
+                        rows.add(keyRow(key, otherKey, state(key, one, other), null));
+                        return 1 / ROWS_MAX;
+                    }
+                    Encryption encryption = configuration.encryption();
+                    if (encryption.text(key, one).equals(encryption.text(otherKey, other))) {
+                        return 0;
+                    }
+                    KeyComparison.Result result = byKey.between(key, one, otherKey, other, showSecrets);
+                    if (result == null || !result.keys().isEmpty()) {
+                        rows.add(keyRow(key, otherKey, State.DIFFERENT, result));
+                    }
+                    return (one.content().length() + other.content().length()) / PARSED_CHARS_MAX
+                            + (1 + (result == null ? 0 : result.keys().size())) / ROWS_MAX;
+                }));
+    }
+
+    private static KeyRow keyRow(ConfigKey key, ConfigKey other, State state, KeyComparison.@Nullable Result result) {
+        return new KeyRow(
+                key.group(),
+                key.dataId(),
+                other.group().equals(key.group()) ? null : other.group(),
+                other.dataId().equals(key.dataId()) ? null : other.dataId(),
+                state.word,
+                result == null ? null : result.keys(),
+                result == null ? 0 : result.omitted());
     }
 
     Response compare(HttpCall call) {
@@ -158,7 +204,7 @@ final class NamespaceComparison {
         String there = query.other();
         SortedMap<ConfigKey, ConfigEntry> all = configuration.all();
         Map<State, List<ConfigKey>> found = new EnumMap<>(State.class);
-        names(call, all, EntryScan.START)
+        names(call, sameNames(call), all, EntryScan.START)
                 .forEachRemaining(key -> found.computeIfAbsent(
                                 state(key, all.get(key), all.get(in(there, key))), any -> new ArrayList<>())
                         .add(key));

@@ -10,16 +10,19 @@ import io.registry.server.http.RecordJson;
 import io.registry.server.http.Response;
 import io.registry.server.http.Routes;
 import io.registry.server.syntax.CheckQueue;
+import io.registry.server.syntax.Masks;
 import io.registry.server.syntax.Syntax;
 import io.registry.server.syntax.SyntaxError;
 import io.registry.server.syntax.SyntaxReport;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the syntax of a text. It reads and writes no entry, so any client may call it. These calls therefore share no
+ * Checks the syntax of a text, or finds its secrets. It reads and writes no entry, so any client may call it. These calls therefore share no
  * limit with others.
  */
 final class SyntaxRoutes {
@@ -31,6 +34,13 @@ final class SyntaxRoutes {
     private static final Param.Given<String> DATA_ID = Param.text(
                     "dataId", "A name whose extension gives the format if type is absent or text.")
             .orElse("");
+
+    private static final Param.Given<String> NAME = Param.text(
+                    "dataId", "The entry's name, which can make it a secret.")
+            .orElse("");
+
+    /** One further range covers the remaining secrets. */
+    private static final int RANGES_MAX = 20_000;
 
     /** Each holds one of Tomcat's threads. */
     private static final int CALLS_MAX = 8;
@@ -47,6 +57,11 @@ final class SyntaxRoutes {
             @Nullable String fault,
             @Nullable List<SyntaxError> warnings) {}
 
+    record Masked(List<Range> ranges) {}
+
+    /** Counts UTF-16 code units from 0; {@code to} is excluded. */
+    record Range(int from, int to) {}
+
     private final CheckQueue checks;
     private final int textBytesMax;
 
@@ -56,7 +71,27 @@ final class SyntaxRoutes {
     }
 
     void addTo(Routes routes) {
-        routes.under("/v3/admin/cs/config", Access.PER_ITEM).post("/syntax", checkOperation());
+        routes.under("/v3/admin/cs/config", Access.PER_ITEM)
+                .post("/syntax", checkOperation())
+                .post("/masks", masksOperation());
+    }
+
+    private Operation masksOperation() {
+        return Operation.of("Finds what the console masks in a text, without storing it.", SyntaxRoutes::masks)
+                .params(CONTENT, NAME)
+                .carrying(textBytesMax)
+                .returns(Masked.class);
+    }
+
+    private static Response masks(HttpCall call) {
+        BitSet hidden = Masks.SCREEN.find(call.params().get(NAME), call.params().get(CONTENT));
+        List<Range> ranges = new ArrayList<>();
+        for (int from = hidden.nextSetBit(0); from >= 0; ) {
+            int to = ranges.size() < RANGES_MAX ? hidden.nextClearBit(from) : hidden.length();
+            ranges.add(new Range(from, to));
+            from = hidden.nextSetBit(to);
+        }
+        return RecordJson.success(new Masked(ranges));
     }
 
     private Operation checkOperation() {

@@ -16,7 +16,7 @@ import io.registry.server.http.Operation;
 import io.registry.server.http.Param;
 import io.registry.server.http.RecordJson;
 import io.registry.server.http.Response;
-import io.registry.server.syntax.Secrets;
+import io.registry.server.syntax.Masks;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -32,7 +32,7 @@ final class TextSearch {
     private static final int SOUGHT_MAX = 200;
 
     /** Of a longer line, the part with the text is shown. */
-    private static final int LINE_CHARS_MAX = 2 * SOUGHT_MAX;
+    static final int LINE_CHARS_MAX = 2 * SOUGHT_MAX;
 
     /** What one call searches, what it masks, and what it returns. */
     private static final double SEARCHED_CHARS_MAX = 32 << 20;
@@ -129,7 +129,8 @@ final class TextSearch {
             return text.length() / SEARCHED_CHARS_MAX;
         }
         boolean hidden = !showSecrets && Encryption.isSecret(key, entry);
-        Iterator<String> shown = SavedText.stripBom(showSecrets || hidden ? text : Secrets.mask(text))
+        Iterator<String> shown = SavedText.stripBom(
+                        showSecrets || hidden ? text : Masks.SCREEN.content(key.dataId(), text))
                 .lines()
                 .iterator();
         List<Line> lines = new ArrayList<>();
@@ -139,7 +140,7 @@ final class TextSearch {
             String line = shown.hasNext() ? shown.next() : "";
             number++;
             if (sought.test(real.next()) && matches++ < EntryScan.ROWS_PER_TEXT_MAX) {
-                lines.add(new Line(number, hidden ? Secrets.MASK : excerpt(line, sought)));
+                lines.add(new Line(number, hidden ? Masks.MASK : excerpt(line, sought)));
             }
         }
         if (matches > 0) {
@@ -155,7 +156,11 @@ final class TextSearch {
         while (start < line.length() && !sought.test(window(line, start))) {
             start += SOUGHT_MAX;
         }
-        start = start < line.length() ? start : 0;
+        return excerpt(line, start < line.length() ? start : 0);
+    }
+
+    /** Returns a short part of a line, with dots for what is left out. */
+    static String excerpt(String line, int start) {
         return (start > 0 ? "..." : "") + window(line, start) + (start + LINE_CHARS_MAX < line.length() ? "..." : "");
     }
 

@@ -10,6 +10,7 @@ import io.registry.server.cli.shell.Terminal;
 import io.registry.server.cli.shell.UsageError;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.remote.Entry;
+import io.registry.server.syntax.Masks;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -134,7 +135,7 @@ public abstract class FolderCommand extends ConfigCommand {
             Plan plan = plan(terminal, store, true);
             new Commit(store, plan.namespace, plan.errors).check(plan.validSteps(), true);
             for (Step step : plan.validSteps()) {
-                String difference = difference(step);
+                String difference = difference(step, secrets.masks(terminal));
                 if (format.isJson()) {
                     add("entries", step.key()).put("result", step.result()).put("diff", difference);
                 } else {
@@ -150,7 +151,7 @@ public abstract class FolderCommand extends ConfigCommand {
             return exitZero || equal ? 0 : 1;
         }
 
-        private String difference(Step step) {
+        private static String difference(Step step, Masks masks) {
             Entry before = step.before();
             Draft after = step.after();
             // Masks go by names, and what has no file may have been kept out of the repository on purpose.
@@ -160,10 +161,11 @@ public abstract class FolderCommand extends ConfigCommand {
             StringBuilder text = new StringBuilder();
             if (before != null) {
                 for (String detail : after.otherDetails(before)) {
+                    Masks ofDetail = detail.equals("desc") ? masks : Masks.NONE;
                     text.append(line(
                             step,
-                            detail + " '" + secrets.mask(before.field(detail)) + "' becomes '"
-                                    + secrets.mask(after.details().getOrDefault(detail, "")) + "'"));
+                            detail + " '" + ofDetail.value("", "", before.field(detail)) + "' becomes '"
+                                    + ofDetail.value("", "", after.details().getOrDefault(detail, "")) + "'"));
                 }
                 if (after.hasTextOf(before)) {
                     return text.toString();
@@ -183,7 +185,7 @@ public abstract class FolderCommand extends ConfigCommand {
                     .equals(SavedText.stripBom(after.text()).lines().toList())) {
                 text.append(line(step, "differs only in line endings or a byte-order mark"));
             }
-            return text + UnifiedDiff.between(step.name(), from, after.text(), secrets);
+            return text + UnifiedDiff.between(step.key(), from, after.text(), masks);
         }
 
         private static String line(Step step, String what) {

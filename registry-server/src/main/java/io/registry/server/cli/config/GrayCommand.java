@@ -14,6 +14,7 @@ import io.registry.server.core.query.Paging;
 import io.registry.server.remote.Entry;
 import io.registry.server.remote.Json;
 import io.registry.server.remote.RemoteException;
+import io.registry.server.syntax.Masks;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.nio.file.Path;
@@ -156,6 +157,9 @@ public abstract class GrayCommand extends EntryCommand {
         private String name = "";
 
         @Mixin
+        ShowSecrets secrets = new ShowSecrets();
+
+        @Mixin
         Format format = new Format();
 
         @Override
@@ -172,6 +176,15 @@ public abstract class GrayCommand extends EntryCommand {
             }
             if (releases.isEmpty() && key == null && namespace.isAbsent(terminal, store.server())) {
                 return 1;
+            }
+            for (Entry release : releases) {
+                if (release.json().has("content") && !secrets.areShown()) {
+                    ConfigKey of = release.key(within);
+                    String masked = secrets.masks(terminal).content(of.dataId(), release.text());
+                    release.json()
+                            .asObject()
+                            .put("content", release.isEncrypted() || Draft.isSecret(of) ? Masks.MASK : masked);
+                }
             }
             format.print(
                     terminal,

@@ -10,6 +10,7 @@ import io.registry.server.remote.Call;
 import io.registry.server.remote.ConfigClient;
 import io.registry.server.remote.Entry;
 import io.registry.server.remote.Json;
+import io.registry.server.syntax.Masks;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -81,6 +82,12 @@ public final class GrepCommand implements Subcommand {
             return;
         }
         found = true;
+        // The server masks for a screen.
+        if (secrets.masks(terminal) == Masks.LOG) {
+            row.path("lines")
+                    .forEach(line -> line.asObject()
+                            .put("text", Masks.LOG.content(Json.text(row, "dataId"), Json.text(line, "text"))));
+        }
         if (format.isJson()) {
             json.add(row);
         } else {

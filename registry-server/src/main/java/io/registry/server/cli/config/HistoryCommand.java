@@ -83,7 +83,7 @@ public final class HistoryCommand extends ConfigCommand {
         String within = namespace.get(terminal);
         ConfigKey key = changeSet.isEmpty() ? EntryCommand.parse(within, group, name) : null;
         EntryStore store = store(terminal);
-        Versions versions = new Versions(store, secrets);
+        Versions versions = new Versions(store, secrets.masks(terminal));
         List<Entry> found = key == null
                 ? versions.ofChangeSet(within, changeSet)
                 : store.client().versions(store.client().place(key));

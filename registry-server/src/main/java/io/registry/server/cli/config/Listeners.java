@@ -12,7 +12,7 @@ import io.registry.server.remote.ConfigClient;
 import io.registry.server.remote.Entry;
 import io.registry.server.remote.Json;
 import io.registry.server.remote.RemoteException;
-import io.registry.server.syntax.Secrets;
+import io.registry.server.syntax.Masks;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -69,7 +69,7 @@ record Listeners(
                     state,
                     state == ListenerState.RETRYING
                             ? "its refresh probably fails"
-                            : Secrets.mask(Json.text(row, "reason")));
+                            : Masks.SCREEN.content("", Json.text(row, "reason")));
         }
     }
 

@@ -137,7 +137,7 @@ public final class RewindCommand extends ConfigCommand {
 
     private void show(Terminal terminal, EntryStore store, String within, List<JsonNode> rows, List<Entry> steps)
             throws RemoteException, InterruptedException {
-        Versions versions = new Versions(store, secrets);
+        Versions versions = new Versions(store, secrets.masks(terminal));
         for (Entry step : differences ? steps : List.<Entry>of()) {
             ConfigKey key = step.key(within);
             Entry then = step.field("nid").isEmpty()

@@ -50,7 +50,7 @@ public final class RollbackCommand extends EntryCommand {
         wait.check(dryRun);
         ConfigKey key = key(terminal);
         EntryStore store = storeToChange(terminal, message.text);
-        Versions versions = new Versions(store, secrets);
+        Versions versions = new Versions(store, secrets.masks(terminal));
         Entry before = store.read(key);
         Entry past = versions.held(key, version == null ? latest(terminal, store, key, before) : version);
         if (!past.field("grayName").isEmpty()) {

@@ -66,7 +66,7 @@ public final class UndoCommand extends ConfigCommand {
         Map<ConfigKey, String> md5s = new HashMap<>();
         List<ListenerWatch> watches = new ArrayList<>();
         for (String id : ids) {
-            for (Entry row : preview(store, within, id)) {
+            for (Entry row : preview(terminal, store, within, id)) {
                 ConfigKey key = row.key(within);
                 md5s.put(key, row.md5());
                 watches.add(new ListenerWatch(
@@ -103,10 +103,10 @@ public final class UndoCommand extends ConfigCommand {
     }
 
     /** Returns what happens to each entry of a set, with the difference if it changes. */
-    private List<Entry> preview(EntryStore store, String within, String id)
+    private List<Entry> preview(Terminal terminal, EntryStore store, String within, String id)
             throws RemoteException, InterruptedException {
         List<Entry> rows = rows(EntryStore.retrying(() -> store.server().call(call("GET", within, id))));
-        Versions versions = new Versions(store, secrets);
+        Versions versions = new Versions(store, secrets.masks(terminal));
         Map<String, String> differences = new HashMap<>();
         versions.ofChangeSet(within, id).forEach(each -> differences.put(each.name(), versions.difference(each, true)));
         rows.stream()

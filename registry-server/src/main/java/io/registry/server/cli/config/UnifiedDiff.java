@@ -6,9 +6,15 @@ import com.github.difflib.patch.AbstractDelta;
 import com.github.difflib.patch.ChangeDelta;
 import com.github.difflib.patch.Chunk;
 import com.github.difflib.patch.Patch;
+import io.registry.server.core.model.config.ConfigKey;
+import io.registry.server.remote.Entry;
+import io.registry.server.syntax.Masks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CancellationException;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Writes the difference of two texts as {@code diff -u} does. */
 final class UnifiedDiff {
@@ -20,16 +26,43 @@ final class UnifiedDiff {
 
     private static final int COMPARISONS_MAX = CHANGED_LINES_MAX * CHANGED_LINES_MAX / 2;
 
+    private static final int SPREAD_CHARS_MAX = 256 << 10;
+
+    private static final JsonMapper JSON = JsonMapper.builder()
+            .enable(
+                    DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS,
+                    DeserializationFeature.FAIL_ON_READING_DUP_TREE_KEY)
+            .build();
+
     private UnifiedDiff() {}
 
     /**
      * An empty text stands for an absent entry. The texts are compared before they are masked, so a changed secret shows
      * as a changed line.
      */
-    static String between(String name, String before, String after, ShowSecrets secrets) {
+    static String between(ConfigKey key, String before, String after, Masks masks) {
+        // In JSON of one line, masks would leave no sign of which key has changed.
+        boolean spread = masks == Masks.LOG && !spread(before).equals(spread(after));
+        return spread ? diff(key, spread(before), spread(after), masks) : diff(key, before, after, masks);
+    }
+
+    private static String spread(String text) {
+        try {
+            return text.length() <= SPREAD_CHARS_MAX
+                            && text.lines().count() == 1
+                            && (text.startsWith("{") || text.startsWith("["))
+                    ? JSON.readTree(text).toPrettyString() + "\n"
+                    : text;
+        } catch (JacksonException e) {
+            return text;
+        }
+    }
+
+    private static String diff(ConfigKey key, String before, String after, Masks masks) {
+        String name = Entry.name(key);
         List<String> plain = lines(before);
-        List<String> from = new ArrayList<>(lines(secrets.mask(before)));
-        List<String> to = lines(secrets.mask(after));
+        List<String> from = new ArrayList<>(lines(masks.content(key.dataId(), before)));
+        List<String> to = lines(masks.content(key.dataId(), after));
         Patch<String> shown = new Patch<>();
         int row = 0;
         int shift = 0;

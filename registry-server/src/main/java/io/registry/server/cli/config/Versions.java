@@ -5,11 +5,12 @@ import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.remote.Call;
 import io.registry.server.remote.Entry;
 import io.registry.server.remote.RemoteException;
+import io.registry.server.syntax.Masks;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the versions of entries, and shows their differences. */
-record Versions(EntryStore store, ShowSecrets secrets) {
+record Versions(EntryStore store, Masks masks) {
 
     static final String PATH = "v3/admin/cs/history";
 
@@ -56,7 +57,7 @@ record Versions(EntryStore store, ShowSecrets secrets) {
 
     /** What was deleted by mistake may have been kept out of the repository, and of its logs, on purpose. */
     private String goingBack(ConfigKey key, boolean encrypted, String present, String past) {
-        return present.isEmpty() && !past.isEmpty() && !secrets.areShown()
+        return present.isEmpty() && !past.isEmpty() && masks != Masks.NONE
                 ? line(Entry.name(key), "restored")
                 : difference(key, encrypted, present, past);
     }
@@ -69,7 +70,7 @@ record Versions(EntryStore store, ShowSecrets secrets) {
         }
         return encrypted || Draft.isSecret(key)
                 ? line(name, "another text, which is encrypted and not shown")
-                : UnifiedDiff.between(name, before, after, secrets);
+                : UnifiedDiff.between(key, before, after, masks);
     }
 
     private static String line(String name, String what) {

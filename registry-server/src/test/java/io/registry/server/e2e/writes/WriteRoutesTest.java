@@ -49,6 +49,7 @@ class WriteRoutesTest {
             Map.entry("POST /v3/admin/ns/check/trial", DRY),
             Map.entry("POST /v3/admin/cs/config/check", DRY),
             Map.entry("POST /v3/admin/cs/config/changes/check", DRY),
+            Map.entry("POST /v3/admin/cs/config/masks", DRY),
             Map.entry("POST /v3/admin/cs/config/syntax", DRY),
             Map.entry("POST /v3/admin/cs/config/clone/preview", DRY),
             Map.entry("POST /v3/admin/cs/config/import/preview", DRY),
