@@ -7,7 +7,9 @@ import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigTexts.Served;
 import io.registry.server.core.model.config.GrayClient;
+import java.lang.ref.SoftReference;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -69,7 +71,9 @@ public final class ForcedRefreshes {
 
     private final Encryption encryption;
     private final InterimContent contents;
-    private final Map<ConfigKey, Refresh> running = new ConcurrentHashMap<>();
+
+    /** Soft, since no limit counts the replaced contents. A client whose refresh is collected catches up when it next listens. */
+    private final Map<ConfigKey, SoftReference<Refresh>> running = new ConcurrentHashMap<>();
 
     ForcedRefreshes(Encryption encryption) {
         this.encryption = encryption;
@@ -83,32 +87,32 @@ public final class ForcedRefreshes {
 
     /** {@code outdated} notifies the listeners of an entry that hold one of some MD5s. */
     public void begin(List<ConfigChange> changes, DistroTimer timer, BiConsumer<ConfigKey, Set<String>> outdated) {
-        List<Refresh> begun = changes.stream().map(Refresh::new).toList();
-        for (Refresh refresh : begun) {
-            ConfigKey key = refresh.change.key();
-            Refresh earlier = running.put(key, refresh);
-            if (earlier != null) {
-                end(earlier, outdated);
-            }
-            ConfigEntry stored = refresh.change.after().plain();
+        Map<ConfigKey, SoftReference<Refresh>> begun = new HashMap<>();
+        for (ConfigChange change : changes) {
+            ConfigKey key = change.key();
+            Refresh refresh = new Refresh(change);
+            SoftReference<Refresh> reference = new SoftReference<>(refresh);
+            begun.put(key, reference);
+            end(running.put(key, reference), outdated);
+            ConfigEntry stored = change.after().plain();
             if (refresh.repeats && stored != null && obstacle(key, stored) == null) {
                 outdated.accept(key, md5s(key, stored));
             }
         }
         var unused = timer.after(
                 DURATION,
-                () -> begun.forEach(refresh -> {
-                    if (running.remove(refresh.change.key(), refresh)) {
-                        end(refresh, outdated);
-                    }
-                }));
+                () -> begun.forEach(
+                        (key, reference) -> end(running.remove(key, reference) ? reference : null, outdated)));
     }
 
-    private void end(Refresh refresh, BiConsumer<ConfigKey, Set<String>> outdated) {
-        ConfigKey key = refresh.change.key();
-        refresh.interims
-                .values()
-                .forEach(interim -> interim.ifPresent(entry -> outdated.accept(key, md5s(key, entry))));
+    private void end(@Nullable SoftReference<Refresh> reference, BiConsumer<ConfigKey, Set<String>> outdated) {
+        Refresh refresh = reference == null ? null : reference.get();
+        if (refresh != null) {
+            ConfigKey key = refresh.change.key();
+            refresh.interims
+                    .values()
+                    .forEach(interim -> interim.ifPresent(entry -> outdated.accept(key, md5s(key, entry))));
+        }
     }
 
     /** A client that reads over HTTP knows the MD5 of the decrypted content. */
@@ -122,7 +126,8 @@ public final class ForcedRefreshes {
      * @param heldMd5 that of the listener's copy; null for a read over HTTP, which does not tell
      */
     public @Nullable Served due(ConfigKey key, GrayClient client, @Nullable String heldMd5, @Nullable Served stored) {
-        Refresh refresh = running.get(key);
+        SoftReference<Refresh> reference = running.get(key);
+        Refresh refresh = reference == null ? null : reference.get();
         String md5 = stored == null ? "" : stored.entry().md5();
         if (refresh == null
                 || client.isOurs()
