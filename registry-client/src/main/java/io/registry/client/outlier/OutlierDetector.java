@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds and avoids the outliers of one service. Each call has one result: it is bad if it fails or becomes {@linkplain
  * OpenCalls late}, whichever comes first. A bad call is {@linkplain Provider evidence} to the degree that it is rare among
- * the {@linkplain RecentCalls peers}.
+ * the {@linkplain RecentCalls peers}. An outlier that fails returns only if they fail too, since a pause of this process
+ * makes all open calls late.
  *
  * <p><b>Threading</b>: any thread. A choice takes the lock only if it has drawn an outlier.
  */
@@ -75,6 +76,10 @@ public final class OutlierDetector implements Outliers {
     private final Map<String, Long> aside = new ConcurrentHashMap<>();
 
     private final RecentCalls recent = new RecentCalls();
+
+    /** How calls have ended, however late. Only a failure is bad here. */
+    private final RecentCalls ends = new RecentCalls();
+
     private final OpenCalls<WatchedCall> open = new OpenCalls<>();
     private volatile boolean allWell = true;
     private long calls;
@@ -233,15 +238,14 @@ public final class OutlierDetector implements Outliers {
         if (!provider.counts(call.beganAt)) {
             return;
         }
-        double peers = recent.badRateOfPeers(provider);
         if (!provider.isAside()) {
-            if (provider.weighBadCall(peers)) {
+            if (provider.weighBadCall(recent.badRateOfPeers(provider))) {
                 provider.setAside(now, calls);
                 aside.put(provider.address(), now);
                 publish();
                 listener.setAside(provider.address(), cause);
             }
-        } else if (peers >= PEERS_NO_BETTER) {
+        } else if ((provider.failedLast() ? ends : recent).lastingBadRateOfPeers(provider) >= PEERS_NO_BETTER) {
             takeBack(provider, now, "no other instance does better");
         } else {
             provider.failTrial(now, calls);
@@ -298,8 +302,12 @@ public final class OutlierDetector implements Outliers {
                 long now = clockNanos.getAsLong();
                 expire(now);
                 open.remove(this);
-                if (!late && (succeeded || failure != null)) {
-                    note(provider, !succeeded);
+                if (succeeded || failure != null) {
+                    ends.add(provider, !succeeded);
+                    provider.ended(!succeeded);
+                    if (!late) {
+                        note(provider, !succeeded);
+                    }
                 }
                 if (succeeded) {
                     open.answeredAfter(now - beganAt);

@@ -41,6 +41,7 @@ final class Provider {
     private long usedAt;
     private long lateAt;
     private boolean forgotten;
+    private boolean failedLast;
 
     private double evidence;
     private double creditOfGoodCall;
@@ -87,6 +88,15 @@ final class Provider {
     /** Returns whether a call says something of the provider as it is now, and is not from before its last change. */
     boolean counts(long beganAt) {
         return !forgotten && beganAt - changedAt >= 0;
+    }
+
+    void ended(boolean failed) {
+        failedLast = failed;
+    }
+
+    /** Returns whether the last of its calls that has ended has failed. A late trial then shows no improvement. */
+    boolean failedLast() {
+        return failedLast;
     }
 
     /** Notes a late call, and returns whether that says more than the previous one did. */

@@ -37,6 +37,15 @@ final class RecentCalls {
      * the high side, and is 1 if nothing is known of them.
      */
     double badRateOfPeers(Provider provider) {
+        return badRateOfPeers(provider, LATEST);
+    }
+
+    /** The same over all results, so that a few bad ones in a row change little. */
+    double lastingBadRateOfPeers(Provider provider) {
+        return badRateOfPeers(provider, SIZE);
+    }
+
+    private double badRateOfPeers(Provider provider, int latest) {
         int calls = 0;
         int wrong = 0;
         int latestWrong = 0;
@@ -46,10 +55,10 @@ final class RecentCalls {
             if (peer != null && !peer.equals(provider) && !peer.isAside()) {
                 calls++;
                 wrong += bad[at] ? 1 : 0;
-                latestWrong = calls <= LATEST ? wrong : latestWrong;
+                latestWrong = calls <= latest ? wrong : latestWrong;
             }
         }
-        return Math.max((wrong + 1.0) / (calls + 1), (double) latestWrong / LATEST);
+        return Math.max((wrong + 1.0) / (calls + 1), (double) latestWrong / latest);
     }
 
     /** Returns whether a provider has had more than two thirds of the calls. */

@@ -330,6 +330,53 @@ class OutlierRuleTest {
         });
     }
 
+    /** Its own trials meet the pauses too. */
+    @ParameterizedTest
+    @ValueSource(ints = {20, 200})
+    void pausesOfTheConsumerBringNoProviderBackThatOnlyFails(int rate) {
+        forSeeds(equal(4), traffic -> {
+            traffic.onAll(call -> traffic.after(200));
+            traffic.first().answer = call -> new Answer(200, End.FAILURE);
+            traffic.run(10, rate);
+
+            for (int i = 0; i < 600; i++) {
+                traffic.run(traffic.random.nextDouble(0.1, 0.5), rate);
+                traffic.pause(1);
+            }
+
+            assertThat(traffic.setAside).containsExactly(traffic.first().address);
+            assertThat(traffic.takenBack).isEmpty();
+        });
+    }
+
+    @Test
+    void norDoAFewFailuresOfItsPeersBringItBack() {
+        forSeeds(equal(4), traffic -> {
+            traffic.onAll(call -> traffic.failingAt(0.1));
+            Sickness.ERRORS.befall(traffic.first());
+
+            traffic.run(600, 20);
+
+            assertThat(traffic.setAside).contains(traffic.first().address);
+            assertThat(traffic.takenBack).doesNotContain(traffic.first().address);
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ERRORS, ERRORS", "ERRORS, TIMING_OUT", "TIMING_OUT, TIMING_OUT", "HANGING, HANGING", "SLOW, ERRORS"})
+    void anOutlierReturnsOnceAllFailAlike(Sickness ofOne, Sickness ofAll) {
+        forSeeds(equal(4), traffic -> {
+            traffic.run(10, 20);
+            ofOne.befall(traffic.first());
+            traffic.run(60, 20);
+            assertThat(traffic.setAside).containsExactly(traffic.first().address);
+
+            traffic.servers.forEach(ofAll::befall);
+
+            assertNoneIsAsideForLong(traffic);
+        });
+    }
+
     @Test
     void aProviderThatHangsIsFoundWhereAllCallsTakeSeconds() {
         forSeeds(equal(4), traffic -> {
