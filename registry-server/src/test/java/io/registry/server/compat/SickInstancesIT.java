@@ -8,6 +8,7 @@ import io.registry.server.testkit.TestServer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -58,6 +59,42 @@ class SickInstancesIT {
                     "DEFAULT_GROUP",
                     new Provider("first", each -> each.port() == port),
                     new Provider("second", each -> each.port() != port));
+        }
+    }
+
+    @Test
+    @SuppressWarnings("try") // the providers only have to run
+    void dubboKeepsAnInterfaceThatOnlyASickProviderExports() {
+        ForeignApplication application = new DubboRelease("3.3.5", "2.5.1").compile();
+        int port = Ports.free();
+        List<String> newVersion = List.of("2.0");
+        try (DrivenProcess old = startDubbo(application, "instance", "old", Ports.free());
+                DrivenProcess next = application.start(
+                        Map.of("JAVA_TOOL_OPTIONS", "-Dgreeting.version=2.0"),
+                        "greeting.Provider",
+                        server.address(),
+                        "instance",
+                        "next",
+                        "greeter",
+                        Integer.toString(port));
+                NamingService naming = RegistryClient.builder()
+                        .serverAddr(server.address())
+                        .cacheDirectory(cache)
+                        .build()) {
+            Instance listed = naming.getAllInstances("greeter", false).stream()
+                    .filter(each -> each.port() == port)
+                    .findFirst()
+                    .orElseThrow();
+            naming.registerInstance("greeter", listed.withSickness("db"));
+
+            try (SteadyCalls calls =
+                    new SteadyCalls(application.start("greeting.Consumer", server.address(), "instance"), PAUSE)) {
+                calls.begin(List.of("hello"));
+                calls.awaitAnswers(List.of("hello"), "old", ALONE);
+                calls.begin(newVersion);
+                calls.awaitAnswers(newVersion, "next", ALONE);
+                calls.assertNoFailure();
+            }
         }
     }
 

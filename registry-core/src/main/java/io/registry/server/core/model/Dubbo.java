@@ -3,13 +3,15 @@ package io.registry.server.core.model;
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
 import io.registry.api.text.FrameworkKeys;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Recognizes what Dubbo registers and publishes. Its forms are as narrow as Dubbo allows, but a team's own name can still
  * fit one. Its answers decide what people are shown and warned of, and never who is admitted. For lists, they tell which
- * registrations of an address belong to one framework, and which sick instances must be left out.
+ * registrations of an address belong to one framework, and what becomes of a sick instance.
  *
  * <p>Which entries are generated also decides which versions every member drops, from {@code HistoryRules.LEVEL_12} on. So
  * those answers must never change; other names need new rules.
@@ -20,6 +22,9 @@ public final class Dubbo {
 
     /** The metadata key of an application's checksum of the interfaces, versions and groups that it exports. */
     public static final String REVISION_KEY = FrameworkKeys.DUBBO_REVISION;
+
+    /** The metadata key of an application's protocols and ports, as JSON. */
+    private static final String ENDPOINTS_KEY = "dubbo.endpoints";
 
     private static final String CLASS_NAME = "[\\w.]+\\.[A-Z][\\w$]*";
 
@@ -71,6 +76,24 @@ public final class Dubbo {
     /** Returns whether Dubbo has registered an instance for its application, whose service another framework may share. */
     public static boolean hasRegisteredApplication(Instance instance) {
         return FrameworkKeys.showDubbo(instance.metadata());
+    }
+
+    /** Returns what the instances of a service have in common that export the same interfaces. */
+    public static String exports(Instance instance) {
+        return instance.metadata().getOrDefault(REVISION_KEY, "");
+    }
+
+    /**
+     * Returns a sick instance as Dubbo calls it only for the interfaces that no other one exports. Dubbo takes the weight
+     * from the metadata, and a new consumer asks for healthy instances. A port that a web server shares stays unhealthy.
+     */
+    public static Instance asLastResort(Instance sick) {
+        Map<String, String> metadata = new LinkedHashMap<>(sick.metadata());
+        // Dubbo notices no removed key. Without a value that changes back, it would keep the weight after a recovery.
+        if (metadata.computeIfPresent(ENDPOINTS_KEY, (key, json) -> json + " ") != null) {
+            metadata.put("weight", "0");
+        }
+        return sick.with(sick.weight(), sick.enabled(), metadata).withHealthy(FrameworkKeys.showOnlyDubbo(metadata));
     }
 
     /** Returns the application that an instance of an interface names, or null. Any other service is its own application. */

@@ -504,17 +504,24 @@ public final class ServiceView {
         if (protect) {
             chosen.replaceAll(this::shownHealthy);
         }
-        if (sick > 0 && chosen.stream().anyMatch(each -> takesTraffic(each.instance()) && isDubbo(each))) {
-            // Dubbo calls every listed instance, healthy or not.
-            chosen.removeIf(each -> each.isMarked() && isDubbo(each));
+        if (sick > 0) {
+            keepDubboFromSick(chosen);
         }
         boolean onPurpose = chosen.isEmpty() && (state.hasInstances() || state.leftOnPurpose());
         return new ServicePayload(
                 new InstanceSnapshot(revision(), Collections.unmodifiableList(chosen)), protect, keepsSick, onPurpose);
     }
 
-    private static boolean isDubbo(InstanceBytes listed) {
-        return Dubbo.hasRegistered(listed.instance());
+    /** Dubbo calls every listed instance, healthy or not, and loses an interface that no listed one exports. */
+    private void keepDubboFromSick(List<InstanceBytes> listed) {
+        Set<String> served = listed.stream()
+                .map(InstanceBytes::instance)
+                .filter(each -> takesTraffic(each) && Dubbo.hasRegistered(each))
+                .map(Dubbo::exports)
+                .collect(Collectors.toSet());
+        Predicate<InstanceBytes> sick = each -> each.isMarked() && Dubbo.hasRegistered(each.instance());
+        listed.removeIf(each -> sick.test(each) && served.contains(Dubbo.exports(each.instance())));
+        listed.replaceAll(each -> sick.test(each) ? InstanceBytes.of(Dubbo.asLastResort(each.instance()), key) : each);
     }
 
     /** A retained instance may be dead, so it must not get the calls of those that are known to be alive. */

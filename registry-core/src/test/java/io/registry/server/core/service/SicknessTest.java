@@ -7,8 +7,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.registry.api.model.Instance;
 import io.registry.api.model.PreservedMetadata;
+import io.registry.api.text.FrameworkKeys;
 import io.registry.server.core.CoreFixture;
 import io.registry.server.core.command.DrainOperator;
+import io.registry.server.core.model.Dubbo;
 import io.registry.server.core.model.naming.Drain;
 import io.registry.server.core.model.naming.Selector;
 import io.registry.server.core.model.naming.ServiceMetadata;
@@ -172,6 +174,35 @@ class SicknessTest extends TrafficFixture {
         register(B, instance(B, 80).with(1, true, dubbo));
         assertThat(shown(Selection.ALL)).containsExactly(B, C);
         assertThat(view().instances()).hasSize(3);
+    }
+
+    /** Only the sick revision may export some interface. A consumer that has just started asks for healthy instances. */
+    @Test
+    void theLastInstancesOfADubboRevisionStayAsALastResort() {
+        register(A, ofRevision(A, "old"));
+        register(B, ofRevision(B, "new").withSickness("db"));
+
+        assertThat(called(Selection.ALL)).containsExactly(A, B);
+        assertThat(core.discovery.instances(orders, Selection.ALL))
+                .extracting(each -> each.metadata().get("weight"))
+                .containsExactly(null, "0");
+
+        register(C, ofRevision(C, "new"));
+        assertThat(shown(Selection.ALL)).containsExactly(A, C);
+    }
+
+    @Test
+    void oneThatSharesItsPortWithAWebServerStaysUnhealthy() {
+        register(A, ofRevision(A, "old"));
+        Map<String, String> shared = Map.of(Dubbo.REVISION_KEY, "new", FrameworkKeys.SOURCE, "SPRING_CLOUD");
+        register(B, instance(B, 80).with(1, true, shared).withSickness("db"));
+
+        assertThat(shown(Selection.ALL)).containsExactly(A, B);
+        assertThat(called(Selection.ALL)).containsExactly(A);
+    }
+
+    private static Instance ofRevision(String ip, String revision) {
+        return instance(ip, 80).with(1, true, Map.of(Dubbo.REVISION_KEY, revision, "dubbo.endpoints", "[]"));
     }
 
     @Test

@@ -3,12 +3,14 @@ package io.registry.server.mirror.sync;
 import io.registry.api.model.Instance;
 import io.registry.api.model.InstanceKey;
 import io.registry.api.model.ServiceKey;
+import io.registry.server.core.client.InstanceBytes;
 import io.registry.server.core.client.MirrorIds;
 import io.registry.server.core.model.Dubbo;
 import io.registry.server.core.model.naming.Sickness;
 import io.registry.server.core.service.Framework;
 import io.registry.server.core.service.MirroredKeys;
 import io.registry.server.core.service.Selection;
+import io.registry.server.core.service.ServicePayload;
 import io.registry.server.core.service.ServiceView;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -56,11 +58,22 @@ public final class Copies {
         if (sickness == null) {
             return shown;
         }
-        if (view.payload(Selection.of(shown.cluster())).keepsSick()) {
+        ServicePayload list = view.payload(Selection.of(shown.cluster()));
+        if (list.keepsSick()) {
             return Sickness.Kind.OWN_WORD.mark(Sickness.ignored(shown), sickness.reason());
         }
-        // Dubbo would call an unhealthy copy too.
-        return Dubbo.hasRegistered(shown) ? null : Sickness.unmarked(shown);
+        if (!Dubbo.hasRegistered(shown)) {
+            return Sickness.unmarked(shown);
+        }
+        // Dubbo would call an unhealthy copy too, so it gets what it gets here.
+        return list.snapshot().instances().stream()
+                .map(InstanceBytes::instance)
+                .filter(each -> each.key().equals(shown.key()))
+                .map(each -> each.healthy()
+                        ? Sickness.Kind.OWN_WORD.mark(Sickness.unmarked(each), sickness.reason())
+                        : Sickness.unmarked(each))
+                .findFirst()
+                .orElse(null);
     }
 
     /**

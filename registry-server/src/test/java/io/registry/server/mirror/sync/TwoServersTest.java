@@ -110,6 +110,23 @@ class TwoServersTest {
         }
     }
 
+    @Test
+    void aSickInstanceOfDubboHasACopyOnlyIfNoOtherOfItsRevisionServes() {
+        Instance well =
+                Instance.builder("10.0.1.1", 80).metadata(REVISION, "r1").build();
+        Instance alike =
+                Instance.builder("10.0.1.2", 80).metadata(REVISION, "r1").build();
+        Instance last =
+                Instance.builder("10.0.1.3", 80).metadata(REVISION, "r2").build();
+        try (NamingService ours = client(here, "public")) {
+            ours.batchRegisterInstance(
+                    service, GROUP, List.of(well, alike.withSickness("db"), last.withSickness("db")));
+
+            await(there, "public", service, "copy of 10.0.1.1", "copy of 10.0.1.3");
+            awaitHealthyThere("10.0.1.1", "10.0.1.3");
+        }
+    }
+
     private void awaitHealthyThere(String... ips) {
         Await.until(
                 List.of(ips) + " are healthy there",
