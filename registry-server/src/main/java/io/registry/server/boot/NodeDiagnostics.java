@@ -65,7 +65,7 @@ record NodeDiagnostics(
                 address)));
         problems.add(unhealthy);
         SickWatch sick =
-                new SickWatch(local.services(), state.core().pushes().avoidances(), state.members(), local.clock());
+                new SickWatch(local.loop(), local.services(), state.core().pushes(), state.members(), local.clock());
         SickMeters.bind(sick, base.meters());
         problems.add(sick);
         DubboPortWatch dubboPorts = new DubboPortWatch(local.services());

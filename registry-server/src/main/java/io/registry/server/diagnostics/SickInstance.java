@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * An instance that is alive and does not work.
  *
- * @param lasting whether that has gone on for a minute, which an ordinary start, stop or blip does not
+ * @param lasting whether that has gone on for a minute, which an ordinary start, stop or blip does not. The word
+ *     of one consumer among several never lasts
  */
 public record SickInstance(String address, Diagnosis diagnosis, long sinceMillis, boolean lasting) {
 

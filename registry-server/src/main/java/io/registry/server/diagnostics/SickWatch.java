@@ -5,11 +5,13 @@ import io.registry.api.model.ServiceKey;
 import io.registry.api.select.Avoided;
 import io.registry.distro.port.DistroClock;
 import io.registry.server.core.event.RegistryEvent;
+import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.member.Members;
 import io.registry.server.core.member.Problem;
 import io.registry.server.core.model.Dubbo;
 import io.registry.server.core.model.naming.Sickness;
 import io.registry.server.core.push.Avoidances;
+import io.registry.server.core.push.PushService;
 import io.registry.server.core.service.ServiceManager;
 import io.registry.server.core.service.ServiceView;
 import io.registry.server.diagnostics.SickInstance.Diagnosis;
@@ -62,10 +64,11 @@ public final class SickWatch implements Consumer<RegistryEvent>, ProblemSource {
     private Runnable listener = () -> {};
     private volatile Map<ServiceKey, SickService> current = Map.of();
 
-    public SickWatch(ServiceManager services, Avoidances own, Members members, DistroClock clock) {
+    public SickWatch(
+            RegistryLoop loop, ServiceManager services, PushService pushes, Members members, DistroClock clock) {
         this.services = services;
-        this.own = own;
-        this.cluster = new ClusterAvoidances(members, clock);
+        this.own = pushes.avoidances();
+        this.cluster = new ClusterAvoidances(loop, pushes, members, clock);
         this.clock = clock;
     }
 
@@ -164,9 +167,11 @@ public final class SickWatch implements Consumer<RegistryEvent>, ProblemSource {
             }
             boolean isMarked = diagnosis.source() != Source.CONSUMERS;
             Spell spell = continued(new Id(view.key(), instance.address()), isMarked, previousMillis);
+            // The fault may be that of a lone consumer, or of its network, where others are content.
+            boolean credible = diagnosis.consumers() > 1 || cluster.hasOneConsumer(view.key());
             // A consumer that has stopped calling still avoids, so only its own calls tell whether that lasts.
             boolean lasting = (isMarked && spell.markedMillis() >= LASTING_MILLIS)
-                    || reports.keySet().stream().anyMatch(Avoided::lasting);
+                    || (credible && reports.keySet().stream().anyMatch(Avoided::lasting));
             sick.put(instance.address(), new SickInstance(instance.address(), diagnosis, spell.sinceMillis(), lasting));
         }
         return Collections.unmodifiableMap(sick);

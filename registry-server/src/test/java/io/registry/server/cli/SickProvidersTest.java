@@ -113,8 +113,34 @@ class SickProvidersTest {
         }
 
         Await.until("the end", SOON, () -> !shell.run("status").out().contains(service));
-        assertThat(HOOK.await("problem.ended").data("serviceName")).isEqualTo(service);
+        Await.until(
+                "its message",
+                SOON,
+                () -> HOOK.calls().stream()
+                        .anyMatch(call ->
+                                call.body().contains("problem.ended") && service.equals(call.data("serviceName"))));
         assertThat(OTHER_TEAM.calls()).noneMatch(call -> call.body().contains(service));
+    }
+
+    @Test
+    void oneConsumerRaisesAWarningOnlyIfNoMemberHasAnother() {
+        register(0);
+        try (NamingClient lone = NamingClient.on(CLUSTER.node(1).port()).group(GROUP)) {
+            try (NamingClient content = NamingClient.on(CLUSTER.node(2).port()).group(GROUP)) {
+                content.subscribe(service);
+                lone.subscribe(service);
+                // Each cause takes a round to arrive, so the members have compared their consumers by the last.
+                for (String cause : List.of("status 500", "status 502", "status 503")) {
+                    var lasting = Map.of("address", "127.0.0.8:1", "cause", cause, "lasting", true);
+                    lone.send("AvoidanceRequest", service, "avoided", List.of(lasting));
+                    awaitStatus(service + ", whose calls end with " + cause);
+                    assertThat(shell.run("status").is(0).out()).contains("NOTICE");
+                }
+            }
+
+            Await.until("a warning", SOON, () -> shell.run("status").code() == 1);
+        }
+        Await.until("the end", SOON, () -> !shell.run("status").out().contains(service));
     }
 
     private void call(NamingService naming) {

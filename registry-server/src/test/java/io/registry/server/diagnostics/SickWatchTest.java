@@ -15,6 +15,7 @@ import io.registry.server.core.member.Problem;
 import io.registry.server.core.member.Problem.Severity;
 import io.registry.server.core.model.naming.Drain;
 import io.registry.server.core.model.naming.Sickness;
+import io.registry.server.core.service.Selection;
 import io.registry.server.metrics.Meters;
 import io.registry.server.metrics.SickMeters;
 import java.time.Duration;
@@ -32,7 +33,7 @@ class SickWatchTest {
     private static final String NAME = "public@@DEFAULT_GROUP@@orders";
 
     private final CoreFixture core = new CoreFixture();
-    private final SickWatch watch = new SickWatch(core.services, core.pushes.avoidances(), core.members, core.time);
+    private final SickWatch watch = new SickWatch(core.loop, core.services, core.pushes, core.members, core.time);
     private final HealthWatch unhealthy = new HealthWatch(core.services, core.time);
     private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
 
@@ -145,6 +146,41 @@ class SickWatchTest {
         assertThat(after(5)).isEmpty();
         assertThat(core.pushes.avoidances().counts()).isEmpty();
         assertThat(core.pushes.subscriptionBytes()).isEqualTo(bytes);
+    }
+
+    @Test
+    void aWarningTakesTwoConsumersOrTheOnlyOne() {
+        Avoided lasting = new Avoided("127.0.0.8:1", "status 500", true);
+        subscribe("a");
+        subscribe("b");
+        subscribe("c");
+
+        report("a", lasting);
+        assertThat(severities()).containsExactly(Severity.NOTICE);
+        assertThat(series()).isEmpty();
+
+        report("b", lasting);
+        assertThat(severities()).containsExactly(Severity.WARNING);
+
+        List.of("b", "c").forEach(client -> core.operators.connections().gone(new ClientId(client), false));
+        assertThat(severities()).containsExactly(Severity.WARNING);
+
+        report("a");
+        report("no subscriber", lasting);
+        assertThat(severities()).containsExactly(Severity.NOTICE);
+    }
+
+    private void subscribe(String consumer) {
+        CoreFixture.Receiver receiver = core.connect(consumer);
+        assertThat(core.operators
+                        .connections()
+                        .subscribe(receiver.client, ORDERS, Selection.ALL)
+                        .toCompletableFuture())
+                .isCompleted();
+    }
+
+    private List<Severity> severities() {
+        return after(10).stream().map(Problem::severity).toList();
     }
 
     @Test

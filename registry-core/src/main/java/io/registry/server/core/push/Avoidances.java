@@ -50,6 +50,10 @@ public final class Avoidances {
         reports.remove(client.client, Map.of());
     }
 
+    boolean hasReport(ClientId client, ServiceKey service) {
+        return reports.getOrDefault(client, Map.of()).containsKey(service);
+    }
+
     /** The client's memory is released as a whole. */
     void gone(ClientId client) {
         Map<ServiceKey, List<Avoided>> own = reports.remove(client);

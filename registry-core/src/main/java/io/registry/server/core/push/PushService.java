@@ -265,6 +265,19 @@ public final class PushService implements Consumer<RegistryEvent> {
         avoidances.put(attached(client), service, avoided);
     }
 
+    /** Returns whether no consumer subscribes to a service here, except one that avoids some of its instances. */
+    public boolean hasOnlyOneThatAvoids(ServiceKey service) {
+        Topic topic = topics.get(service);
+        List<ClientId> some = (topic == null ? Set.<PushSlot>of() : topic.slots)
+                .stream()
+                        .filter(slot -> slot.subscriber.pusher.isConsumer())
+                        .map(slot -> slot.subscriber.client)
+                        .distinct()
+                        .limit(2)
+                        .toList();
+        return some.isEmpty() || (some.size() == 1 && avoidances.hasReport(some.get(0), service));
+    }
+
     public Avoidances avoidances() {
         return avoidances;
     }
