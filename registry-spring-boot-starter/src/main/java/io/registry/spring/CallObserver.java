@@ -15,6 +15,7 @@ import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.env.Environment;
 import org.springframework.http.HttpStatusCode;
+import org.springframework.http.client.ClientHttpResponse;
 
 /**
  * Reports the calls to one service to its {@link Outliers}. All of Spring Cloud's clients complete a call when the headers
@@ -91,6 +92,9 @@ final class CallObserver implements LoadBalancerLifecycle<Object, Object, Servic
             call.close();
         } else if (failure != null) {
             call.failed(describe(failure));
+        } else if (completion.getClientResponse() instanceof ClientHttpResponse) {
+            // Spring Cloud passes on the bare response if it has failed to read the status, and drops that failure.
+            call.failed("no response");
         } else if (status / 100 == 5) {
             call.failed("status " + status);
         } else {

@@ -4,6 +4,7 @@ import static io.registry.spring.Applications.await;
 import static io.registry.spring.HttpProviders.status;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.net.httpserver.HttpExchange;
 import io.micrometer.core.instrument.LongTaskTimer;
 import io.registry.spring.CallingApplication.Client;
 import java.io.IOException;
@@ -153,6 +154,17 @@ class SickProviderIT {
         assertThat(failuresOf(20, CONSUMER, client)).isLessThanOrEqualTo(1);
     }
 
+    /** After a body, RestTemplate reads the status only when it is asked for it, and Spring Cloud ignores a failure there. */
+    @ParameterizedTest
+    @EnumSource
+    void soIsOneThatClosesTheConnectionWithoutAResponse(Client client) throws IOException {
+        providers.first(HttpExchange::close).others(3).register(CONSUMER.naming());
+
+        assertThat(failuresOf(200, CONSUMER, client)).isPositive();
+
+        assertThat(lines()).anyMatch(line -> line.contains("succeed: ") && line.contains(providers.firstAddress()));
+    }
+
     @ParameterizedTest
     @EnumSource(names = {"REST_CLIENT", "WEB_CLIENT", "FEIGN", "GATEWAY"})
     void aProviderThatHangsIsSetAsideWithoutATimeout(Client client) throws IOException {
@@ -240,7 +252,7 @@ class SickProviderIT {
 
     /** Spring's filter for WebClient looks at the method only before it repeats a status. */
     @Test
-    void norWithTheRetriesThatTheGuideRecommends() throws Exception {
+    void norWithTheRetriesThatTheReferenceDescribes() throws Exception {
         try (CallingApplication retrying = new CallingApplication("--spring.cloud.loadbalancer.retry.enabled=true")) {
             assertNotRepeatedAfterDeath(retrying, () -> retrying.call(Client.WEB_CLIENT, providers.service, "order"));
         }
