@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A client for one namespace of a registry.
@@ -93,6 +94,14 @@ public interface NamingService extends AutoCloseable {
     default CompletionStage<Void> registerInstanceAsync(
             String serviceName, String groupName, Instance instance, Duration timeout) {
         return BlockingCalls.within(timeout, registerInstanceAsync(serviceName, groupName, instance));
+    }
+
+    /**
+     * Returns the ephemeral instance that this object has last registered under an instance's address and cluster, or null
+     * if there is none. It asks no server, so it has no overrides. The default implementation returns its argument.
+     */
+    default @Nullable Instance getRegisteredInstance(String serviceName, String groupName, Instance instance) {
+        return instance;
     }
 
     /** Replaces all ephemeral instances that this object registered for a service. */

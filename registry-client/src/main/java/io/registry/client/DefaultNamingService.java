@@ -32,6 +32,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Validates each call and turns it into a task for the loop. A blocking method and its asynchronous twin start the same
@@ -92,6 +93,15 @@ final class DefaultNamingService implements NamingService {
     /** Nothing retries a persistent write, so it goes on until its timeout even if its caller is interrupted. */
     private static CompletableFuture<Void> persistent(CompletableFuture<Void> write) {
         return write.copy();
+    }
+
+    @Override
+    public @Nullable Instance getRegisteredInstance(String serviceName, String groupName, Instance instance) {
+        ServiceKey service = service(serviceName, groupName);
+        InstanceKey key = RequestValidator.key(instance);
+        return calls.await(calls.start(
+                        () -> CompletableFuture.completedFuture(core.proxy().registered(this, service, key))))
+                .orElse(null);
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.api.model.Departure;
 import io.registry.api.model.Instance;
+import io.registry.api.model.PreservedMetadata;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -197,20 +198,36 @@ public final class Registration
         public void report(ReadinessWatch from, @Nullable String failing) {
             exclusively(() -> {
                 Instance instance = own;
-                if (!from.equals(watch) || instance == null || Objects.equals(failing, sickness)) {
+                if (!from.equals(watch) || instance == null || (failing == null && sickness == null)) {
                     return;
                 }
-                sickness = failing;
+                Instance before = awaitsReadiness() ? null : registered(instance);
+                Instance edited = before == null ? null : withoutSickness(before);
                 if (failing == null) {
                     log.info("ready again, listed as healthy: service={}", service);
-                } else {
+                } else if (!failing.equals(sickness)) {
                     log.warn("not ready, listed as unhealthy: service={} failing={}", service, failing);
                 }
-                if (!awaitsReadiness()) {
-                    registerInBackground(instance);
+                sickness = failing;
+                if (edited != null && !withSickness(edited).equals(before)) {
+                    registerInBackground(edited);
                 }
             });
         }
+    }
+
+    /** The application may have registered its instance again through the client, or have deregistered it. */
+    private @Nullable Instance registered(Instance instance) {
+        try {
+            return naming.getRegisteredInstance(service, group, instance);
+        } catch (RegistryException e) {
+            // The client is closed or stalled, which the change that follows reports.
+            return instance;
+        }
+    }
+
+    private Instance withEdits(Instance instance) {
+        return withoutSickness(Objects.requireNonNullElse(registered(instance), instance));
     }
 
     /** After a timeout, the client retries even a rejected registration, and reports it in its status. */
@@ -223,7 +240,13 @@ public final class Registration
 
     /** Leaves a sickness alone that the application has put into its metadata. */
     private Instance withSickness(Instance instance) {
-        return sickness == null ? instance : instance.withSickness(sickness);
+        return sickness == null || instance.metadata().containsKey(PreservedMetadata.UNHEALTHY)
+                ? instance
+                : instance.withSickness(sickness);
+    }
+
+    private Instance withoutSickness(Instance instance) {
+        return instance.equals(instance.withSickness(sickness)) ? instance.withSickness(null) : instance;
     }
 
     private void refusePlaceholders() {
@@ -282,6 +305,7 @@ public final class Registration
     private void follow(Instance instance) {
         if (awaitsReadiness()) {
             log.info("not ready, deregistering: service={}", service);
+            own = withEdits(instance);
             Stages.logRejection("deregistration", service, AsyncCalls.deregister(naming, service, group, instance));
         } else if (joinedNanos == null) {
             join(instance);
@@ -342,10 +366,11 @@ public final class Registration
     /** Shows the instance to consumers or hides it, until the next start. In an outage it takes effect later. */
     void setEnabled(boolean enabled) {
         exclusively(() -> {
-            Instance before = own;
-            if (before == null) {
+            Instance instance = own;
+            if (instance == null) {
                 throw new IllegalStateException("the application is not registered");
             }
+            Instance before = withEdits(instance);
             Instance after = before.with(before.weight(), enabled, before.metadata());
             if (!awaitsReadiness()) {
                 Stages.awaitUnlessRetried(

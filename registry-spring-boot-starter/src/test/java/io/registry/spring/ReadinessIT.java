@@ -30,6 +30,11 @@ class ReadinessIT {
 
     private static final String FOLLOW = "registry.registration.follow-readiness";
 
+    private static final Instance EDITED = Instance.builder("127.0.0.1", 8080)
+            .weight(3)
+            .metadata("leader", "true")
+            .build();
+
     @RegisterExtension
     final Logs logs = new Logs();
 
@@ -130,6 +135,52 @@ class ReadinessIT {
             Applications.await(
                     "sick again", () -> naming.selectInstances(service, false).size() == 1);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"registry.client.transport=grpc", "registry.client.transport=http", FOLLOW + "=true"})
+    void whatTheApplicationRegistersItselfOutlastsChangesOfReadiness(String setting) {
+        try (ConfigurableApplicationContext context = start(loading -> {}, setting)) {
+            NamingService naming = context.getBean(NamingService.class);
+            naming.registerInstance(service, "127.0.0.1", 1);
+            naming.registerInstance(service, EDITED);
+
+            publish(context, REFUSING_TRAFFIC);
+            Applications.await("no calls", () -> own(naming).noneMatch(Instance::healthy));
+            publish(context, ACCEPTING_TRAFFIC);
+            Applications.await("calls", () -> own(naming).anyMatch(Instance::healthy));
+
+            assertThat(own(naming)).singleElement().satisfies(listed -> {
+                assertThat(listed.weight()).isEqualTo(EDITED.weight());
+                assertThat(listed.metadata()).isEqualTo(EDITED.metadata());
+            });
+        }
+    }
+
+    @Test
+    void anEditCuresNoSicknessAndRecoveryUndoesNoDeregistration() {
+        try (ConfigurableApplicationContext context = start(loading -> {})) {
+            NamingService naming = context.getBean(NamingService.class);
+            naming.registerInstance(service, "127.0.0.1", 1);
+            publish(context, REFUSING_TRAFFIC);
+            Applications.await("sick", () -> own(naming).noneMatch(Instance::healthy));
+
+            naming.registerInstance(service, EDITED);
+            Applications.await(
+                    "edited and sick", () -> own(naming).anyMatch(each -> each.weight() == 3 && !each.healthy()));
+
+            naming.deregisterInstance(service, EDITED);
+            publish(context, ACCEPTING_TRAFFIC);
+            Applications.await("ready", () -> !logs.with("ready again").isEmpty());
+            // It waits for the report, and the registration below for all earlier changes.
+            publish(context, ACCEPTING_TRAFFIC);
+            naming.registerInstance(service, "127.0.0.1", 1);
+            assertThat(own(naming)).isEmpty();
+        }
+    }
+
+    private Stream<Instance> own(NamingService naming) {
+        return naming.getAllInstances(service, false).stream().filter(each -> each.port() == EDITED.port());
     }
 
     @Test

@@ -69,6 +69,10 @@ final class BeatingInstance {
         this.intervalMillis = instance.heartBeatIntervalMillis();
     }
 
+    Instance instance() {
+        return instance;
+    }
+
     boolean isLeaving() {
         return leaving;
     }

@@ -9,6 +9,7 @@ import io.registry.proto.payload.WireService;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -30,6 +31,9 @@ public interface NamingClientProxy {
 
     /** Replaces the owner's ephemeral instances of the service. */
     CompletableFuture<Void> registerBatch(Object owner, ServiceKey service, List<Instance> instances);
+
+    /** Returns what the owner wants to be registered under a key. */
+    Optional<Instance> registered(Object owner, ServiceKey service, InstanceKey instance);
 
     /** Deregisters ephemeral instances of the owner. */
     CompletableFuture<Void> deregister(Object owner, ServiceKey service, List<InstanceKey> instances);

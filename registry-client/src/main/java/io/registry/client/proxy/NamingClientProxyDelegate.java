@@ -8,6 +8,7 @@ import io.registry.api.model.ServicePage;
 import io.registry.proto.payload.WireService;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Routes calls to gRPC, except for persistent instances if the server accepts them only over HTTP. */
@@ -33,6 +34,11 @@ public final class NamingClientProxyDelegate implements NamingClientProxy {
     @Override
     public CompletableFuture<Void> registerBatch(Object owner, ServiceKey service, List<Instance> instances) {
         return grpc.registerBatch(owner, service, instances);
+    }
+
+    @Override
+    public Optional<Instance> registered(Object owner, ServiceKey service, InstanceKey instance) {
+        return grpc.registered(owner, service, instance);
     }
 
     @Override

@@ -40,6 +40,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -108,6 +109,13 @@ public final class NamingGrpcClientProxy implements NamingClientProxy {
     @Override
     public CompletableFuture<Void> registerBatch(Object owner, ServiceKey service, List<Instance> instances) {
         return put(owner, service, instances, true);
+    }
+
+    @Override
+    public Optional<Instance> registered(Object owner, ServiceKey service, InstanceKey instance) {
+        return redo.entry(new PublicationKey(service)) instanceof PublicationEntry publication
+                ? Optional.ofNullable(publication.desired(owner, instance))
+                : Optional.empty();
     }
 
     @Override

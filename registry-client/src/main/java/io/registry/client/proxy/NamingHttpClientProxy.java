@@ -25,6 +25,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -167,6 +168,12 @@ public final class NamingHttpClientProxy implements NamingClientProxy {
         // After a timeout, a rejection must not revert a registration.
         added.forEach(each -> Outcome.givesUp(result, each));
         return result;
+    }
+
+    @Override
+    public Optional<Instance> registered(Object owner, ServiceKey service, InstanceKey instance) {
+        return Optional.ofNullable(beating.get(new InstanceOf(owner, service, instance)))
+                .map(BeatingInstance::instance);
     }
 
     @Override

@@ -96,6 +96,10 @@ public final class PublicationEntry extends RedoEntry {
         add(owners, owner, instances);
     }
 
+    public @Nullable Instance desired(Object owner, InstanceKey instance) {
+        return owners.getOrDefault(owner, Map.of()).get(instance);
+    }
+
     /** Returns the action that protects the last {@link #put} from a revert, for when its caller stops waiting. */
     public Runnable keeper(Object owner, List<Instance> instances) {
         long version = wanted;
