@@ -39,11 +39,6 @@
       <artifactId>spring-boot-restclient</artifactId>
     </dependency>
     <dependency>
-      <!-- Lets the load balancer repeat a GET on another instance. -->
-      <groupId>org.springframework.retry</groupId>
-      <artifactId>spring-retry</artifactId>
-    </dependency>
-    <dependency>
       <!-- Rebinds @ConfigurationProperties when an imported entry changes. -->
       <groupId>org.springframework.cloud</groupId>
       <artifactId>spring-cloud-context</artifactId>

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.web.client.RestClient;
 import tools.jackson.databind.JsonNode;
 
-/** With the manual's settings, no call that is safe to repeat fails, whatever happens to one provider or the registry. */
+/** With the manual's settings and retries, no call that is safe to repeat fails, whatever happens to one provider or the registry. */
 @Tag("long")
 @Tag("spring")
 class FailedCallsIT {

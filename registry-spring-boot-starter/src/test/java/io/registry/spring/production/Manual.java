@@ -15,18 +15,22 @@ final class Manual {
 
     private Manual() {}
 
-    /** Returns the first block of a language after a page's heading "In production". */
-    static String block(String page, String language) throws IOException {
-        Matcher block = Pattern.compile("## In production\n.*?```" + language + "\n(.*?)```", Pattern.DOTALL)
+    /** Returns the first block of a language after a heading of a page. */
+    static String block(String page, String heading, String language) throws IOException {
+        Matcher block = Pattern.compile("## " + heading + "\n.*?```" + language + "\n(.*?)```", Pattern.DOTALL)
                 .matcher(Files.readString(Path.of("..", "docs", page)));
         assertThat(block.find()).as("a block of %s in %s", language, page).isTrue();
         return block.group(1);
     }
 
-    /** Returns the manual's settings and further ones, as the arguments of an application on a free local port. */
+    /** Returns the manual's settings, with its retries, and further ones, as the arguments of an application on a free local port. */
     static List<String> arguments(String registry, Path cache, String... more) throws IOException {
         return Stream.of(
-                        block("spring-boot.md", "properties")
+                        (block("spring-boot.md", "In production", "properties")
+                                        + block(
+                                                "reference/spring-boot.md",
+                                                "Repeating a GET that has arrived",
+                                                "properties"))
                                 .lines()
                                 .filter(line -> !line.isBlank() && !line.startsWith("#")),
                         Stream.of(

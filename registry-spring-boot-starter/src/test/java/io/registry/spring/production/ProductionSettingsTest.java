@@ -13,13 +13,13 @@ class ProductionSettingsTest {
     void theExampleHasTheSettings() throws IOException {
         assertThat(Path.of("../registry-example-spring-boot/src/main/resources/application.properties"))
                 .content()
-                .contains(Manual.block("spring-boot.md", "properties"));
+                .contains(Manual.block("spring-boot.md", "In production", "properties"));
     }
 
     @Test
     void theTestedChannelIsThatOfTheManual() throws IOException {
         assertThat(Path.of("src/test/java/io/registry/spring/production/Consumers.java"))
                 .content()
-                .containsIgnoringWhitespaces(Manual.block("grpc.md", "java"));
+                .containsIgnoringWhitespaces(Manual.block("grpc.md", "Repeating calls that have arrived", "java"));
     }
 }
