@@ -556,8 +556,23 @@ class TransferTest {
     }
 
     @Test
+    void anExportFollowsChangesAndDeletions() {
+        String namespace = here.newNamespace();
+        List.of("changed", "deleted", "kept").forEach(name -> here.publish(namespace, name, "first"));
+        try (TransferRun run = exporting(namespace, "--follow --interval=1 --overwrite")) {
+            run.awaitOutput("following changes");
+            List.of("changed", "new").forEach(name -> here.publish(namespace, name, "second"));
+            here.call(here.entry("DELETE", namespace, "deleted"));
+            run.awaitOutput("/G/deleted: deleted at the source, and so at the target");
+        }
+        assertThat(List.of("changed", "new", "deleted"))
+                .map(name -> there.text(namespace, name))
+                .containsExactly("second", "second", "");
+    }
+
+    @Test
     void aSecondSiteGetsEachCommitAsOneChange() throws IOException {
-        assumeTrue(NACOS.isEmpty(), "Nacos has no change sets");
+        assumeTrue(there.server().product() == RemoteServer.Product.REGISTRY, "Nacos has no change sets");
         String namespace = there.newNamespace();
         commit(namespace, Map.of("a", "1", "b", "1", "old", "1"));
         AtomicBoolean racing = new AtomicBoolean();
@@ -594,7 +609,7 @@ class TransferTest {
 
     @Test
     void aRefusedEntryHoldsBackOnlyItsOwnCommit() {
-        assumeTrue(NACOS.isEmpty(), "Nacos has no change sets");
+        assumeTrue(there.server().product() == RemoteServer.Product.REGISTRY, "Nacos has no change sets");
         String namespace = there.newNamespace();
         try (TestServer strict = TestServer.start("--registry.config.refuse-malformed=true");
                 TransferRun run = importing(there.address(), strict.address(), namespace, "--follow --interval=1")) {

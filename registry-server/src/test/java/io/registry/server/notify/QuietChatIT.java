@@ -1,6 +1,5 @@
 package io.registry.server.notify;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.testkit.Await;
@@ -12,7 +11,6 @@ import io.registry.server.testkit.ReleasedData;
 import io.registry.server.testkit.ReleasedVersion;
 import io.registry.server.testkit.TestCertificates;
 import io.registry.server.testkit.TestServer;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.nio.file.Files;
@@ -20,8 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipOutputStream;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,7 +44,7 @@ class QuietChatIT {
                     assertThat(consumer.subscribe("s" + i).resultCode()).isEqualTo(200);
                 }
             }
-            importEntries(server, 1_000);
+            IntStream.range(0, 1_000).parallel().forEach(i -> publish(server, "entry-" + i));
 
             awaitSum(chat, 25, "has lost all its instances");
             awaitSum(chat, 1_000, "(?m)^Created |not listed: (\\d+)");
@@ -78,23 +75,6 @@ class QuietChatIT {
                 .map(found -> found.group().replaceAll("\\D", ""))
                 .mapToInt(digits -> digits.isEmpty() ? 1 : Integer.parseInt(digits))
                 .sum();
-    }
-
-    private static void importEntries(TestServer server, int count) throws IOException {
-        ByteArrayOutputStream archive = new ByteArrayOutputStream();
-        try (ZipOutputStream zip = new ZipOutputStream(archive)) {
-            for (int i = 0; i < count; i++) {
-                zip.putNextEntry(new ZipEntry("G/entry-" + i));
-                zip.write('x');
-            }
-        }
-        String form = "--xyz\r\nContent-Disposition: form-data; name=\"file\"; filename=\"a.zip\"\r\n\r\n"
-                + archive.toString(ISO_8859_1) + "\r\n--xyz--\r\n";
-        assertThat(server.http()
-                        .body("multipart/form-data; boundary=xyz", form.getBytes(ISO_8859_1))
-                        .post("/v1/cs/configs?import=true")
-                        .ok())
-                .contains("\"succCount\":" + count);
     }
 
     @Test

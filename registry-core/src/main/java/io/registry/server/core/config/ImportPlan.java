@@ -19,7 +19,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record ImportPlan(List<Step> steps, String token) {
 
-    public record Step(ConfigKey key, Draft draft, @Nullable ConfigEntry before, List<String> differences) {
+    /** {@code lost} says that listeners keep another content, which even the write of an equal one must replace. */
+    public record Step(
+            ConfigKey key, Draft draft, @Nullable ConfigEntry before, List<String> differences, boolean lost) {
 
         private Item item() {
             return Item.put(key, Precondition.of(before), draft)
@@ -37,7 +39,8 @@ public record ImportPlan(List<Step> steps, String token) {
                     ? List.of()
                     : EntryDifferences.between(
                             configuration.encryption(), key, before, configuration.preview(origin, key, draft, before));
-            steps.add(new Step(key, draft, before, differences));
+            steps.add(new Step(
+                    key, draft, before, differences, configuration.texts(key).loss() != null));
             token.putUnencodedChars(key + " " + draft).putLong(before == null ? 0 : before.writeId());
         });
         configuration.checks().checkRoom((int)
@@ -49,7 +52,7 @@ public record ImportPlan(List<Step> steps, String token) {
     public List<List<Item>> sets(boolean replacing) {
         return ChangeSet.divide(steps.stream()
                 .filter(step -> step.before() == null
-                        || replacing && !step.differences().isEmpty())
+                        || replacing && (step.lost() || !step.differences().isEmpty()))
                 .map(Step::item)
                 .toList());
     }

@@ -1,6 +1,7 @@
 package io.registry.server.cli.transfer;
 
 import io.registry.server.core.config.ChangeSet;
+import io.registry.server.core.config.Heal;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.remote.Call;
 import io.registry.server.remote.ConfigClient;
@@ -96,7 +97,8 @@ final class Batch {
     private void write() throws RemoteException, InterruptedException {
         Write first = writes.values().iterator().next();
         if (!target.isNacos()) {
-            target.server().call(call(PATH));
+            // It may be a rollback, which must reach the applications of this site too.
+            target.server().call(call(PATH).with("heal", Heal.RETRYING.externalName()));
         } else if (first.wanted() != null) {
             first.wanted().write(target, first.place(), first.present());
         } else {

@@ -296,6 +296,36 @@ class LostEntriesTest {
     }
 
     /** Listens with a text of each entry, and returns those that the server tells the client to read. */
+    @Test
+    @Tag("slow")
+    void aPutOrAnImportOfTheBackupsContentReachesTheListeners() {
+        byte[] backup;
+        try (TestServer before = TestServer.start();
+                ConfigClient writer = ConfigClient.on(before, group)) {
+            List.of("put", "imported").forEach(name -> writer.publish(name, "limit=4"));
+            backup = before.http().get("/v3/admin/core/ops/backup").expect(200).bytes();
+        }
+        try (TestServer server = TestServer.start();
+                ConfigClient holder = ConfigClient.on(server, group)) {
+            Http http = server.http();
+            http.body("application/octet-stream", backup)
+                    .post("/v3/admin/core/ops/restore")
+                    .ok();
+            assertThat(stale(holder, "put", "imported")).isEmpty();
+            Shell operator = new Shell(Map.of(ServerOptions.SERVER, server.address()));
+            byte[] archive = http.get(CONFIGS, "exportV2", true, "group", group, "dataId", "imported")
+                    .expect(200)
+                    .bytes();
+
+            operator.ok("config put", group + "/put", "--text=limit=4");
+            http.body("application/zip", archive)
+                    .post("/v3/admin/cs/config/import?policy=OVERWRITE")
+                    .ok();
+
+            assertThat(stale(holder, "put", "imported")).containsExactlyInAnyOrder("put", "imported");
+        }
+    }
+
     private static List<String> stale(ConfigClient client, String... dataIds) {
         return client.listen(MD5, dataIds).body().required("changedConfigs").findValuesAsString("dataId");
     }
