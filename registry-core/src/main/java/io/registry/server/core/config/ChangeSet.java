@@ -1,11 +1,11 @@
 package io.registry.server.core.config;
 
-import com.google.common.base.Utf8;
 import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigVersion;
 import io.registry.server.core.model.config.Precondition;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -70,7 +70,7 @@ public record ChangeSet(List<Item> items, String message) {
         if (draft == null) {
             return 0;
         }
-        long content = Utf8.encodedLength(Objects.requireNonNull(draft.text()));
+        long content = Objects.requireNonNull(draft.text()).getBytes(StandardCharsets.UTF_8).length;
         boolean encrypts = item.key().dataId().startsWith("cipher-")
                 && draft.encryptedDataKey().isEmpty();
         return (encrypts ? 2 * content + 64 : content)
