@@ -180,6 +180,8 @@ function rewind(plan) {
         <p>${t('rewindEffect', time(atMillis))}</p>`,
       warning(plan),
       grayEffect(plan),
+      // The offer to undo needs them.
+      loaded(setLimits(), () => nothing),
     ],
     calls: () => ({
       method: 'POST',

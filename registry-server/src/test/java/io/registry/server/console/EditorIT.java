@@ -556,6 +556,8 @@ class EditorIT extends BrowserSuite {
             take(listener);
             page.locator(".toast").getByText("Undo").click();
             takesBothContents.run();
+            tab.sees("does not report whether it worked").inChinese(() -> tab.sees("不会上报是否生效"));
+            tab.checkAccessibility("received");
 
             store("nacos.yaml", "limit: 0");
             take(listener);
@@ -564,9 +566,9 @@ class EditorIT extends BrowserSuite {
                 return page.getByText("Listeners that probably fail").isVisible();
             });
             tab.click("Go back").sees("an interim content").confirm();
+            // Otherwise it would fade soon after the interim content has ended.
+            page.locator(".toast").hover();
             takesBothContents.run();
-            tab.sees("does not report whether it worked").inChinese(() -> tab.sees("不会上报是否生效"));
-            tab.checkAccessibility("received");
 
             page.locator(".toast").getByText("Undo").click();
             assertThat(take(listener)).isEqualTo("\nlimit: 0");
