@@ -207,7 +207,11 @@ enum FuzzTarget {
 
     private static List<Parser> configValues() {
         return List.of(
-                ofText("server.api.config.ConfigPolls#watched", BAD_REQUEST, "d\2g\2\1d\2g\2md5\2n\1", "d%02g%02%01"),
+                ofText(
+                        "server.api.config.listeners.ConfigPolls#watched",
+                        BAD_REQUEST,
+                        "d\2g\2\1d\2g\2md5\2n\1",
+                        "d%02g%02%01"),
                 ofText("tags", BAD_REQUEST, ConfigOperator::tags, "a, b,,c"),
                 ofText("pattern", BAD_REQUEST, FuzzyPattern::parse, "n>>g*>>*s"),
                 ofText(
@@ -230,7 +234,7 @@ enum FuzzTarget {
     }
 
     private static List<Parser> archives() throws IOException {
-        Hidden archive = Hidden.named("server.api.config.ConfigArchive#read");
+        Hidden archive = Hidden.named("server.api.config.archives.ConfigArchive#read");
         BiConsumer<Object, Object> anyEntry = (key, draft) -> {};
         List<byte[]> zips = List.of(
                 Seeds.resource("config/export-2.5.1.zip"),

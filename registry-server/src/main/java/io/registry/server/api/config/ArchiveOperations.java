@@ -1,5 +1,11 @@
 package io.registry.server.api.config;
 
+import io.registry.server.api.config.archives.ArchiveSyntax;
+import io.registry.server.api.config.archives.ConfigImport;
+import io.registry.server.api.config.archives.ImportPreview;
+import io.registry.server.api.config.entries.ConfigCalls;
+import io.registry.server.api.config.entries.ConfigParams;
+import io.registry.server.api.config.search.ConfigSearch;
 import io.registry.server.auth.AccessPolicy;
 import io.registry.server.http.Dialect;
 import io.registry.server.http.Handler;

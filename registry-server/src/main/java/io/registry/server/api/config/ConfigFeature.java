@@ -1,5 +1,20 @@
 package io.registry.server.api.config;
 
+import io.registry.server.api.config.entries.CheckRoutes;
+import io.registry.server.api.config.entries.ConfigCalls;
+import io.registry.server.api.config.entries.LongTexts;
+import io.registry.server.api.config.entries.LostRoutes;
+import io.registry.server.api.config.entries.ReadRoutes;
+import io.registry.server.api.config.entries.SyntaxRoutes;
+import io.registry.server.api.config.history.ChangeSetCalls;
+import io.registry.server.api.config.history.ChangeSetRoutes;
+import io.registry.server.api.config.history.HistoryImportRoutes;
+import io.registry.server.api.config.history.RollbackCalls;
+import io.registry.server.api.config.history.RollbackRoutes;
+import io.registry.server.api.config.history.UndoRoutes;
+import io.registry.server.api.config.history.VersionRoutes;
+import io.registry.server.api.config.listeners.ConfigPolls;
+import io.registry.server.api.config.listeners.ListenerQueries;
 import io.registry.server.core.config.HistoryExpiry;
 import io.registry.server.core.config.RecoveryTimer;
 import io.registry.server.core.config.Rollbacks;

@@ -1,5 +1,20 @@
 package io.registry.server.api.config;
 
+import io.registry.server.api.config.archives.ArchiveSyntax;
+import io.registry.server.api.config.archives.ConfigBatches;
+import io.registry.server.api.config.archives.ConfigImport;
+import io.registry.server.api.config.entries.Absence;
+import io.registry.server.api.config.entries.ConfigCalls;
+import io.registry.server.api.config.entries.ConfigParams;
+import io.registry.server.api.config.entries.EntryAccess;
+import io.registry.server.api.config.entries.EntryOperations;
+import io.registry.server.api.config.entries.LongTexts;
+import io.registry.server.api.config.gray.GrayRoutes;
+import io.registry.server.api.config.history.RollbackCalls;
+import io.registry.server.api.config.listeners.ConfigPolls;
+import io.registry.server.api.config.search.ConfigSearch;
+import io.registry.server.api.config.search.NamespaceComparison;
+import io.registry.server.api.config.search.TextSearch;
 import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.Rule;
 import io.registry.server.core.config.ConfigOperator;
@@ -16,11 +31,7 @@ import java.util.List;
 import java.util.function.LongSupplier;
 
 /** {@code /v1/cs}, {@code /v2/cs} and the {@code cs} paths of v3: the table of entries, lists and archives. */
-final class ConfigRoutes {
-
-    static final String ADMIN = "/v3/admin/cs/config";
-    static final String CONSOLE = "/v3/console/cs/config";
-    static final List<String> V3 = List.of(ADMIN, CONSOLE);
+public final class ConfigRoutes {
 
     private static final String LEFT_OUT =
             "this call of the configuration is not offered here (expected: one that openapi.json describes;"
@@ -28,8 +39,6 @@ final class ConfigRoutes {
     private static final Response LEFT_OUT_V1 = Response.text(501, LEFT_OUT);
 
     private static final Access READ = Access.inspect(ConfigParams.ENTRY);
-    private static final Access BROWSE = Access.browse(EntryFilter.SUBJECT);
-    static final Access LIST = BROWSE.except(EntryFilter::spansNamespaces, Rule.PER_ITEM);
     private static final Access WRITE = Access.configure(ConfigParams.ENTRY);
 
     private final EntryOperations entries;
@@ -59,7 +68,7 @@ final class ConfigRoutes {
         this.rollbacks = rollbacks;
     }
 
-    void addTo(Routes routes) {
+    public void addTo(Routes routes) {
         addV1(routes);
         Operation publish = RollbackCalls.offer(entries.publishOperation(), rollbacks::publish);
         Operation remove = RollbackCalls.offer(entries.removeOperation(), rollbacks::remove);
@@ -69,19 +78,19 @@ final class ConfigRoutes {
                 .post("", publish)
                 .with(WRITE.except(ConfigCalls::stopsBeta, Rule.OPERATE))
                 .delete("", remove)
-                .with(LIST)
+                .with(EntryAccess.LIST)
                 .get("/searchDetail", lists.listWithTextsOperation());
         routes.under("/v3/client/cs/config", READ).get("", entries.readV3Operation());
         addV3Lists(routes);
-        routes.under(ADMIN, READ).get("", entries.detailOperation(Absence.ADMIN));
-        routes.under(CONSOLE, READ).get("", entries.detailOperation(Absence.CONSOLE));
-        routes.under(V3, WRITE)
+        routes.under(ConfigParams.ADMIN, READ).get("", entries.detailOperation(Absence.ADMIN));
+        routes.under(ConfigParams.CONSOLE, READ).get("", entries.detailOperation(Absence.CONSOLE));
+        routes.under(ConfigParams.V3, WRITE)
                 .post("", publish)
                 .delete("", remove)
                 .with(Access.of(Rule.IMPORT, ConfigImport.TARGET).audited(Audit.NONE))
                 .post("/import", archives.importOperation().costing(Cost.SCAN));
-        routes.under(ADMIN, WRITE).put("/metadata", entries.describeOperation());
-        routes.under(ADMIN, Access.browse(ConfigImport.TARGET).audited(Audit.NONE))
+        routes.under(ConfigParams.ADMIN, WRITE).put("/metadata", entries.describeOperation());
+        routes.under(ConfigParams.ADMIN, Access.browse(ConfigImport.TARGET).audited(Audit.NONE))
                 .post("/import/preview", archives.previewOperation().costing(Cost.SCAN));
         gray.addTo(routes);
         leaveOut(routes.under("/v1/cs", Access.OPEN), LEFT_OUT_V1);
@@ -109,23 +118,27 @@ final class ConfigRoutes {
     /** Nacos spells some of these differently in its admin and console APIs. */
     private void addV3Lists(Routes routes) {
         routes.under(
-                        List.of(ADMIN + "/list", CONSOLE + "/list", CONSOLE + "/searchDetail"),
-                        LIST.except(call -> call.params().get(ConfigSearch.COMPLETE), Rule.INSPECT))
+                        List.of(
+                                ConfigParams.ADMIN + "/list",
+                                ConfigParams.CONSOLE + "/list",
+                                ConfigParams.CONSOLE + "/searchDetail"),
+                        EntryAccess.LIST.except(call -> call.params().get(ConfigSearch.COMPLETE), Rule.INSPECT))
                 .get("", lists.listOperation(), Watch.LOCAL);
-        routes.under(List.of(ADMIN + "/export", CONSOLE + "/export2"), BROWSE).get("", archives.exportOperation());
-        routes.under(ADMIN, BROWSE)
+        routes.under(List.of(ConfigParams.ADMIN + "/export", ConfigParams.CONSOLE + "/export2"), EntryAccess.BROWSE)
+                .get("", archives.exportOperation());
+        routes.under(ConfigParams.ADMIN, EntryAccess.BROWSE)
                 .get("/batches", lists.batchesOperation())
                 .get("/compare", lists.compareOperation())
                 .get("/compare/keys", lists.compareByKeyOperation())
                 .get("/compare/pairs", lists.comparePairsOperation())
-                .with(LIST)
+                .with(EntryAccess.LIST)
                 .get("/grep", texts.operation());
-        routes.under(List.of(ADMIN + "/batch", CONSOLE + "/batchDelete"), Access.PER_ITEM)
+        routes.under(List.of(ConfigParams.ADMIN + "/batch", ConfigParams.CONSOLE + "/batchDelete"), Access.PER_ITEM)
                 .delete("", RollbackCalls.refuse(lists.removeByIdsOperation()));
-        routes.under(ADMIN, Access.PER_ITEM)
+        routes.under(ConfigParams.ADMIN, Access.PER_ITEM)
                 .post("/clone", lists.adminCloneOperation().costing(Cost.SCAN))
                 .post("/clone/preview", lists.previewCloneOperation().costing(Cost.SCAN));
-        routes.under(CONSOLE, Access.PER_ITEM)
+        routes.under(ConfigParams.CONSOLE, Access.PER_ITEM)
                 .post("/clone", lists.consoleCloneOperation().costing(Cost.SCAN));
     }
 

@@ -1,5 +1,16 @@
 package io.registry.server.api.config;
 
+import io.registry.server.api.config.archives.ConfigBatches;
+import io.registry.server.api.config.archives.ConfigImport;
+import io.registry.server.api.config.entries.ConfigCalls;
+import io.registry.server.api.config.entries.ConfigParams;
+import io.registry.server.api.config.entries.EntryFilter;
+import io.registry.server.api.config.entries.EntryOperations;
+import io.registry.server.api.config.entries.EntryRow;
+import io.registry.server.api.config.entries.GrayRow;
+import io.registry.server.api.config.entries.HttpClaims;
+import io.registry.server.api.config.gray.GrayRoutes;
+import io.registry.server.api.config.search.ConfigSearch;
 import io.registry.server.auth.Rule;
 import io.registry.server.core.query.Page;
 import io.registry.server.http.Access;

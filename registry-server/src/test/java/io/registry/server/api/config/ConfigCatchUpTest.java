@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
+import io.registry.server.api.config.archives.ConfigArchive;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.http.Handler;
 import io.registry.server.http.HttpCall;

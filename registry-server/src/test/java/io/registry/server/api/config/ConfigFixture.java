@@ -1,5 +1,10 @@
 package io.registry.server.api.config;
 
+import io.registry.server.api.config.entries.ConfigCalls;
+import io.registry.server.api.config.entries.LongTexts;
+import io.registry.server.api.config.history.ChangeSetCalls;
+import io.registry.server.api.config.history.RollbackCalls;
+import io.registry.server.api.config.listeners.ConfigPolls;
 import io.registry.server.auth.AccessConfig;
 import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.Authenticator;
@@ -26,17 +31,17 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** A store of at most three entries with its long polls, on a virtual clock. */
-final class ConfigFixture {
+public final class ConfigFixture {
     private static final long ROOM = 3_000;
 
-    final ManualTime time = new ManualTime();
+    public final ManualTime time = new ManualTime();
     private final RegistryLoop loop = new RegistryLoop(time, 1_000);
-    final PersistentStore store = new PersistentStore();
+    public final PersistentStore store = new PersistentStore();
     private final EventBus events = new EventBus();
     private long lastId;
-    BooleanSupplier complete = () -> true;
-    boolean logInOrder = true;
-    final ConfigOperator configuration = new ConfigOperator(
+    public BooleanSupplier complete = () -> true;
+    public boolean logInOrder = true;
+    public final ConfigOperator configuration = new ConfigOperator(
             store,
             new UnkeptLog(loop, store, new ConfigEvents(events), () -> logInOrder),
             time::wallMillis,
@@ -45,14 +50,14 @@ final class ConfigFixture {
             new ConfigLimits(1_000, 3, new ConfigLimits.History(30, Duration.ofDays(30), 1 << 20)),
             TextCheck.NONE,
             null);
-    final ConfigPolls polls = pollsWithRoom(ROOM);
+    public final ConfigPolls polls = pollsWithRoom(ROOM);
 
-    ConfigFixture() {
+    public ConfigFixture() {
         events.subscribers(List.of(polls));
         loop.afterEachTurn(events::deliver);
     }
 
-    ConfigPolls pollsWithRoom(long bytes) {
+    public ConfigPolls pollsWithRoom(long bytes) {
         return new ConfigPolls(configuration, policy(), loop, bytes, 9);
     }
 
@@ -66,7 +71,7 @@ final class ConfigFixture {
                 denial -> {});
     }
 
-    void publish(String dataId) {
+    public void publish(String dataId) {
         configuration
                 .publish(
                         Origin.of(Origin.Protocol.HTTP, ""),
@@ -79,7 +84,7 @@ final class ConfigFixture {
     }
 
     /** Returns the routes of a member that nobody listens to. */
-    ConfigRoutes routes(Consumer<? super RegistryEvent> audit) {
+    public ConfigRoutes routes(Consumer<? super RegistryEvent> audit) {
         ConfigCalls calls = new ConfigCalls(configuration, audit);
         RollbackCalls rollbacks = new RollbackCalls(
                 new ChangeSetCalls(calls, policy()),
