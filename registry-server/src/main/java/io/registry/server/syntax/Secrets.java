@@ -68,7 +68,7 @@ final class Secrets {
             } else if (clue.start("name") >= 0) {
                 at = afterName(text, at, to, hide);
             } else {
-                hideGroup(clue, hide);
+                at = Math.max(at, hideGroup(clue, hide));
             }
         }
         return Math.max(at, to);
@@ -77,7 +77,7 @@ final class Secrets {
     private static int afterName(String text, int at, int to, IntBinaryOperator hide) {
         Matcher value = ASSIGNMENT.matcher(text).region(at, to).useTransparentBounds(true);
         if (value.useAnchoringBounds(false).lookingAt()) {
-            return hideGroup(value, hide) ? value.end() : hide.applyAsInt(value.end(), to);
+            return hideGroup(value, hide) > 0 ? value.end() : hide.applyAsInt(value.end(), to);
         }
         Matcher element = ELEMENT.matcher(text).region(at, text.length());
         Matcher tag = TAG.matcher(text).region(Math.max(0, at - TAG_CHARS_MAX), at);
@@ -88,14 +88,14 @@ final class Secrets {
         return hide.applyAsInt(element.end(), endAt(end, text, element.end()));
     }
 
-    private static boolean hideGroup(Matcher match, IntBinaryOperator hide) {
+    /** Returns the end of the group that has matched, or 0. */
+    private static int hideGroup(Matcher match, IntBinaryOperator hide) {
         for (int group = 1; group <= match.groupCount(); group++) {
             if (match.start(group) >= 0) {
-                hide.applyAsInt(match.start(group), match.end(group));
-                return true;
+                return hide.applyAsInt(match.start(group), match.end(group));
             }
         }
-        return false;
+        return 0;
     }
 
     private static int endAt(String sought, String text, int from) {
