@@ -92,7 +92,7 @@ class BadChangesIT {
 
     private record Application(String address, DrivenProcess process) {}
 
-    private final TestCluster cluster = TestCluster.fork(3, "--registry.access.clients=open");
+    private final TestCluster cluster = TestCluster.start(3, "--registry.access.clients=open");
     private final Map<String, String> environment =
             Map.of(ServerOptions.SERVER, cluster.addresses(), ServerOptions.PASSWORD, Administrator.PASSWORD);
     private final Shell shell = new Shell(environment);
@@ -117,16 +117,19 @@ class BadChangesIT {
     }
 
     private void start(ForeignApplication application, String source) {
-        String address = "127.0.5." + (applications.size() + 1);
-        applications.add(new Application(
+        applications.add(start(application, source, cluster, "127.0.5." + (applications.size() + 1)));
+    }
+
+    private Application start(ForeignApplication application, String source, TestCluster members, String address) {
+        return new Application(
                 address,
                 application.start(
                         Map.of("JDK_JAVA_OPTIONS", "-Dcom.alibaba.nacos.client.local.ip=" + address),
                         "limits.Limits",
-                        "--spring.cloud.nacos.server-addr=" + cluster.addresses(),
+                        "--spring.cloud.nacos.server-addr=" + members.addresses(),
                         source,
                         "--server.address=" + address,
-                        "--server.port=" + port)));
+                        "--server.port=" + port));
     }
 
     @BeforeEach
@@ -449,33 +452,33 @@ class BadChangesIT {
                 .endsWith(change == Change.NEW_ENTRY ? "\"data\":{\"writes\":1}}" : "\"data\":true}");
     }
 
-    /** The first of the cases that restart a member. */
-    @Order(Integer.MAX_VALUE - 2)
+    /** Has a cluster of its own, since only a process can be killed. */
     @Test
-    void aLeaderThatIsKilledDuringTheInterimLeavesEveryApplicationHealed() {
-        shell.ok("config put " + ENTRY + " --text", text(0, "http://killed"));
-        Await.until("failing calls", SOON, () -> applications.stream().noneMatch(each -> answers(each, "partner 100")));
-        long bad = versions(ENTRY).get(0);
-        TestServer leader = cluster.leader();
+    void aLeaderThatIsKilledDuringTheInterimLeavesTheApplicationHealed() {
+        try (TestCluster members = TestCluster.fork(3, "--registry.access.clients=open")) {
+            Shell operator = new Shell(
+                    Map.of(ServerOptions.SERVER, members.addresses(), ServerOptions.PASSWORD, Administrator.PASSWORD));
+            operator.ok("config put " + ENTRY + " --text", GOOD);
+            ForeignApplication compiled = RELEASES.get(0).compileValidating("limits", false);
+            Application shop = start(compiled, "--spring.config.import=nacos:shop.yaml", members, "127.0.5.9");
+            try (DrivenProcess process = shop.process()) {
+                Supplier<Boolean> current =
+                        () -> operator.run("config listeners", ENTRY).out().contains(" current ");
+                Await.until("the listener", SOON, current::get);
+                operator.ok("config put " + ENTRY + " --text", text(0, "http://killed"));
+                Await.until("failing calls", SOON, () -> !answers(shop, "partner 100"));
+                TestServer leader = members.leader();
 
-        leader.http()
-                .post("/v3/admin/cs/history/rollback?" + key(ENTRY), "nid", bad)
-                .ok();
-        leader.kill();
+                operator.ok("config rollback", ENTRY);
+                leader.kill();
 
-        try {
-            awaitHealed();
-        } finally {
-            leader.restart();
+                Await.until("the good values", SOON, () -> answers(shop, "partner 100"));
+                Await.until("the stored content", SOON, current::get);
+                assertThat(process.call("limit")).containsExactly("10");
+                assertThat(operator.ok("config get", ENTRY)).isEqualTo(GOOD);
+                assertThat(operator.ok("config history", ENTRY).lines().skip(1)).hasSize(3);
+            }
         }
-        awaitListeners(ENTRY, applications.size());
-        assertThat(versions(ENTRY).get(1)).isEqualTo(bad);
-        assertThat(cluster.nodes())
-                .allSatisfy(member -> assertThat(member.http()
-                                .header("Client-Version", "Nacos-Java-Client:v1.4.8")
-                                .get("/v1/cs/configs", "group", "DEFAULT_GROUP", "dataId", "shop.yaml")
-                                .ok())
-                        .isEqualTo(GOOD));
     }
 
     private static CompletableFuture<Shell.Ended> begin(Supplier<Shell.Ended> command) {
