@@ -70,6 +70,7 @@ class WriteRoutesTest {
             Map.entry("DELETE /v3/admin/core/cluster/member", MEMBERS),
             Map.entry("POST /v3/admin/core/cluster/upgrade/finalize", "it needs an upgrade; see RollingUpgradeIT"),
             Map.entry("POST /v3/admin/core/cluster/distro/service/repair", "one server cannot differ from others"),
+            Map.entry("DELETE /v3/admin/cs/config/lost", "it needs a loss; see LostEntriesTest"),
             Map.entry("POST /v3/admin/core/ops/restore", "it needs an empty registry; see BackupIT"));
 
     /** Nacos 2 makes these changes with GET. */
