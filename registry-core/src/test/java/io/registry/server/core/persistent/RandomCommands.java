@@ -3,6 +3,7 @@ package io.registry.server.core.persistent;
 import io.registry.server.core.model.config.ChunkedText;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigVersion;
+import io.registry.server.core.model.config.ForcedRefresh;
 import io.registry.server.core.model.config.GrayRule;
 import io.registry.server.core.model.config.HistoryRules;
 import io.registry.server.core.model.config.Losses;
@@ -34,6 +35,7 @@ public final class RandomCommands {
 
     private static final List<ConfigVersion.Change> CHANGES = List.of(ConfigVersion.Change.values());
     private static final List<HistoryRules> RULES = List.of(HistoryRules.values());
+    private static final List<ForcedRefresh> REFRESHES = List.of(ForcedRefresh.values());
     private static final List<OverrideTarget.Scope> SCOPES = List.of(OverrideTarget.Scope.values());
 
     private final Random random;
@@ -114,6 +116,8 @@ public final class RandomCommands {
             return random.nextInt(5) == 0 ? Precondition.ABSENT : Precondition.ofCasMd5(text());
         } else if (type == Precondition.Exact.class) {
             return random.nextInt(3) == 0 ? Precondition.ANY : Precondition.ofExpectedMd5(text());
+        } else if (type == ForcedRefresh.class) {
+            return REFRESHES.get(random.nextInt(REFRESHES.size()));
         } else if (type == GrayRule.class) {
             return switch (random.nextInt(3)) {
                 case 0 -> new GrayRule(text(), GrayRule.Kind.ADDRESSES, "127.0.0.1,fd00::/" + random.nextInt(129));
