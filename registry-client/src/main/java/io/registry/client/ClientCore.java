@@ -327,10 +327,6 @@ final class ClientCore {
     /** Subscribes to a service for an owner. */
     CompletableFuture<Void> follow(Object owner, ServiceKey service) {
         followers.computeIfAbsent(service, key -> new LinkedHashSet<>()).add(owner);
-        ServiceView restored = cache.view(service);
-        if (restored != null && !restored.fromServer()) {
-            outage.whenOn(restored::markUsedInOutage);
-        }
         return proxy.subscribe(service);
     }
 

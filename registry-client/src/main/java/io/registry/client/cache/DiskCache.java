@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Stores the last view of each service in a file, so that a client can start without a server. Files are replaced
  * atomically. The modification time shows when the content was last confirmed: while connected, the client touches the
- * files of its subscriptions every minute. Files untouched for {@link #KEPT} are deleted.
+ * files of its subscriptions every minute. Files untouched for {@link #KEPT} are ignored, and later deleted.
  *
  * <p>Each registry has its own directory, named after its servers.
  *
@@ -47,8 +47,8 @@ public final class DiskCache {
     /** The batching window for writes. The files are only needed at the next start. */
     private static final Duration GATHER = Duration.ofSeconds(5);
 
-    /** How long untouched files are retained. */
-    static final Duration KEPT = Duration.ofDays(30);
+    /** An outage of one night. After that, other services may well have taken the addresses. */
+    static final Duration KEPT = Duration.ofHours(12);
 
     /** The number of confirmations between cleanups: one day at one per minute. */
     private static final int CONFIRMED_BETWEEN = 24 * 60;
@@ -131,13 +131,13 @@ public final class DiskCache {
         }
     }
 
-    /** Reads the cache on the calling thread, skipping unreadable files. */
+    /** Reads the cache on the calling thread, skipping unreadable and expired files. */
     public List<WireService> load() {
         List<WireService> services = new ArrayList<>();
         Instant oldest = Instant.MAX;
         // Newest first, in case two files describe the same service.
         List<Map.Entry<Path, FileTime>> newestFirst = files(directory).entrySet().stream()
-                .filter(each -> !each.getKey().toString().endsWith(UNFINISHED))
+                .filter(each -> !each.getKey().toString().endsWith(UNFINISHED) && !isExpired(each.getValue()))
                 .sorted(Map.Entry.<Path, FileTime>comparingByValue().reversed())
                 .toList();
         for (Map.Entry<Path, FileTime> each : newestFirst) {
@@ -155,12 +155,15 @@ public final class DiskCache {
         return services;
     }
 
+    private static boolean isExpired(FileTime confirmed) {
+        return confirmed.toInstant().isBefore(Instant.now().minus(KEPT));
+    }
+
     /** Deletes expired files, including those of other registries. */
     private void deleteOld() {
-        FileTime limit = FileTime.from(Instant.now().minus(KEPT));
         for (Path each : entries(ofNamespace.resolve(REGISTRIES))) {
             files(each).forEach((file, time) -> {
-                if (time.compareTo(limit) < 0) {
+                if (isExpired(time)) {
                     try {
                         Files.deleteIfExists(file);
                     } catch (IOException e) {

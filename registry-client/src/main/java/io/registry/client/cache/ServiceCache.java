@@ -84,7 +84,7 @@ public final class ServiceCache implements KnownHosts {
         views.computeIfPresent(service, (key, view) -> view.fromServer() ? null : view);
     }
 
-    /** Adds a view loaded from disk, unless the service already has one. */
+    /** Adds a view loaded from disk, unless the service already has one. The first list from a server replaces it whole. */
     public void restore(WireService service) {
         ServiceKey key = key(service);
         views.putIfAbsent(key, new ServiceView(info(key, service, service.hosts()), service.hosts(), null, null));
@@ -173,7 +173,7 @@ public final class ServiceCache implements KnownHosts {
                         && deferred.emptyOnPurpose
                         && service.hosts().size() == 0;
         if (before != null
-                && before.isReliedOn()
+                && before.fromServer()
                 && emptyProtection
                 && !onPurpose
                 && !service.allIps()
@@ -204,7 +204,7 @@ public final class ServiceCache implements KnownHosts {
             DeferredRemoval deferred = deferredRemovals.get(key);
             others = deferred == null ? HostList.EMPTY : deferred.unconfirmed;
         } else {
-            others = before.isReliedOn() ? before.hosts() : HostList.EMPTY;
+            others = before.fromServer() ? before.hosts() : HostList.EMPTY;
         }
         if (others.size() == 0 || !source.isNew()) {
             return HostList.EMPTY;

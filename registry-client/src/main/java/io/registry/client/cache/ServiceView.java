@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A snapshot of a service.
  *
- * <p><b>Threading</b>: immutable, except for the mark of an outage, which only the client loop uses.
+ * <p><b>Threading</b>: immutable.
  */
 public final class ServiceView {
 
@@ -18,7 +18,6 @@ public final class ServiceView {
     private final HostList hosts;
     private final @Nullable ListSource source;
     private final Selected selected;
-    private boolean usedInOutage;
 
     ServiceView(ServiceInfo info, HostList hosts, @Nullable ListSource source, @Nullable Selected earlier) {
         this.info = info;
@@ -39,16 +38,6 @@ public final class ServiceView {
     /** Whether the view came from a server rather than the disk cache. */
     public boolean fromServer() {
         return source != null;
-    }
-
-    /** Records that the application has used this view from disk because no server answered. */
-    public void markUsedInOutage() {
-        usedInOutage = true;
-    }
-
-    /** Whether a server on probation must leave its instances in place. An unused view from disk may be weeks old. */
-    boolean isReliedOn() {
-        return fromServer() || usedInOutage;
     }
 
     public Selected selected() {

@@ -116,6 +116,17 @@ class DiskCacheTest {
     }
 
     @Test
+    void aStartLoadsOnlyTheListsOfTheLastHours() throws IOException {
+        DiskCache cache = new DiskCache(runtime, directory, "", List.of(ServerAddress.parse("127.0.0.1:8848")));
+        Files.setLastModifiedTime(
+                written(cache, "recent"), FileTime.from(Instant.now().minus(Duration.ofHours(11))));
+        Files.setLastModifiedTime(
+                written(cache, "old"), FileTime.from(Instant.now().minus(Duration.ofHours(13))));
+
+        assertThat(cache.load()).extracting(list -> list.name()).containsExactly("recent");
+    }
+
+    @Test
     void anUnfollowedServiceExpires() throws IOException {
         DiskCache cache = cache("127.0.0.1:8848");
         Path followed = written(cache, "followed");

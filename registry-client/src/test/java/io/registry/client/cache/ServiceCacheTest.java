@@ -135,20 +135,13 @@ class ServiceCacheTest {
     }
 
     @Test
-    void emptyProtectionKeepsAListFromDiskOnlyIfTheApplicationHasUsedIt() {
-        for (boolean used : List.of(false, true)) {
-            ServiceCache wary = new ServiceCache("public", true, changes::add);
-            wary.restore(service(5, "10.0.0.1"));
-            if (used) {
-                wary.views().forEach(ServiceView::markUsedInOutage);
-            }
-            ListSource second = second();
-            last(second);
+    void emptyProtectionKeepsNoListFromDisk() {
+        ServiceCache wary = new ServiceCache("public", true, changes::add);
+        wary.restore(service(5, "10.0.0.1"));
 
-            wary.answered(second, service(6));
+        wary.answered(second(), service(6));
 
-            assertThat(Objects.requireNonNull(wary.view(ORDERS)).instances()).hasSize(used ? 1 : 0);
-        }
+        assertThat(Objects.requireNonNull(wary.view(ORDERS)).instances()).isEmpty();
     }
 
     @Test

@@ -74,7 +74,7 @@ class OutageReadTest {
 
     @ParameterizedTest
     @EnumSource
-    void aListFromDiskThatIsInUseOutlastsTheProbation(Transport transport, @TempDir Path cache) {
+    void theFirstAnswerOfARegistryReplacesAListFromDisk(Transport transport, @TempDir Path cache) {
         SimulatedServices process = new SimulatedServices(() -> sim.runtime().withRealDisk());
         RegistryClient options = sim.options(transport).cacheDirectory(cache).loadCacheAtStart(true);
         try (NamingService earlier = process.build(options)) {
@@ -87,11 +87,11 @@ class OutageReadTest {
         assertThat(consumer.getAllInstances("s")).hasSize(1);
 
         sim.server.start();
-        sim.await(() -> consumer.status().healthy());
-        sim.time.pass(5_000);
+        sim.client(Transport.GRPC).registerInstance("s", "10.1.0.2", 80);
+        sim.await(() -> consumer.getAllInstances("s").stream()
+                .anyMatch(each -> each.ip().equals("10.1.0.2")));
 
         assertThat(consumer.getAllInstances("s")).hasSize(1);
-        sim.await(() -> consumer.getAllInstances("s").isEmpty());
     }
 
     @Test
