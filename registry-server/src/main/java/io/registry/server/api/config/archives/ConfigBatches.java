@@ -28,9 +28,6 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JsonParser;
-import tools.jackson.databind.DeserializationContext;
-import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.annotation.JsonDeserialize;
 
 /**
@@ -69,13 +66,17 @@ public final class ConfigBatches {
 
     /** An entry to clone, in v1 and the console API. Without a name, the copy has that of the original. */
     public record Copy(
-            @JsonDeserialize(using = IdReader.class) long cfgId,
+            @JsonDeserialize(using = ConfigParams.IdReader.class)
+            long cfgId,
+
             @Nullable String dataId,
             @Nullable String group) {}
 
     /** The same in the admin API. */
     public record AdminCopy(
-            @JsonDeserialize(using = IdReader.class) long configId,
+            @JsonDeserialize(using = ConfigParams.IdReader.class)
+            long configId,
+
             @Nullable String targetDataId,
             @Nullable String targetGroupName) {
         public Copy asCopy() {
@@ -84,14 +85,6 @@ public final class ConfigBatches {
     }
 
     private record NoCopy(int succCount, String reason) {}
-
-    /** Lists show an id as a string, which consoles send back; typed clients send a number. */
-    public static final class IdReader extends ValueDeserializer<Long> {
-        @Override
-        public Long deserialize(JsonParser parser, DeserializationContext context) {
-            return ConfigParams.id("id", parser.getString());
-        }
-    }
 
     private final ConfigCalls calls;
     private final ConfigOperator configuration;

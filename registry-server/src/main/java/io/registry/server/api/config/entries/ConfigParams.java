@@ -19,6 +19,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import tools.jackson.core.JsonParser;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.ValueDeserializer;
 
 /** The parameters that name entries, and the resources that they stand for. Each API version accepts the others' names. */
 public final class ConfigParams {
@@ -137,5 +140,13 @@ public final class ConfigParams {
 
     private static String orAll(String name) {
         return name.isEmpty() ? Resource.ALL : name;
+    }
+
+    /** Lists show an id as a string, which consoles send back; typed clients send a number. */
+    public static final class IdReader extends ValueDeserializer<Long> {
+        @Override
+        public Long deserialize(JsonParser parser, DeserializationContext context) {
+            return id("id", parser.getString());
+        }
     }
 }

@@ -1,6 +1,5 @@
 package io.registry.server.api.config.history;
 
-import io.registry.server.api.config.archives.ConfigBatches;
 import io.registry.server.api.config.entries.CheckRoutes;
 import io.registry.server.api.config.entries.ConfigCalls;
 import io.registry.server.api.config.entries.ConfigParams;
@@ -59,7 +58,7 @@ public final class ChangeSetRoutes {
             @Nullable Long expectedModifyTime,
             @Nullable Boolean delete,
 
-            @JsonDeserialize(using = ConfigBatches.IdReader.class) @Nullable
+            @JsonDeserialize(using = ConfigParams.IdReader.class) @Nullable
             Long nid,
 
             @Nullable String content,
