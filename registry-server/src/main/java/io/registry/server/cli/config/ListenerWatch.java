@@ -301,10 +301,13 @@ final class ListenerWatch {
             return List.of();
         }
         Optional<Entry> last = store.latestChange(key);
-        // The update of one entry is a change set too, but a rollback names that entry.
+        // The update of one entry is a change set too, but a rollback names that entry. Undoing its creation deletes
+        // it.
         String changeSet = last.filter(
                         version -> version.json().path("changeSetEntries").asInt(0) > 1
-                                || !version.field("opType").startsWith("U"))
+                                || (version.isCreation()
+                                        ? isChanged()
+                                        : !version.field("opType").startsWith("U")))
                 .map(version -> version.field("changeSetId"))
                 .orElse("");
         if (!changeSet.isEmpty()) {
