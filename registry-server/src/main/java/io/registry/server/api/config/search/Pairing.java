@@ -16,6 +16,9 @@ record Pairing(ConfigKey here, ConfigKey there) {
     static final Param<String> DATA_ID = Param.text(
             "otherDataId", "The name to compare dataId with. If that has a *, this has one for the same text.");
 
+    /** The longest data id. Each row of a comparison can repeat the name. */
+    private static final int NAME_MAX = 256;
+
     /** Pairs equal names. */
     static Pairing of(ConfigKey scope, String otherNamespace) {
         return new Pairing(
@@ -32,6 +35,9 @@ record Pairing(ConfigKey here, ConfigKey there) {
 
     private static String other(Params params, Param<String> param, String pattern) {
         String other = params.get(param);
+        if (other != null && other.length() > NAME_MAX) {
+            throw param.refusal(other, "at most " + NAME_MAX + " characters");
+        }
         if (other != null && (asterisks(other) > 1 || asterisks(other) != asterisks(pattern))) {
             throw param.refusal(other, "as many * as in " + pattern + ", which it is paired with, and at most one");
         }
