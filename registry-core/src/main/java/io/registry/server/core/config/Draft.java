@@ -38,10 +38,6 @@ public record Draft(
         return new Draft(text, type, encryptedDataKey, null, description, tags, message);
     }
 
-    public Draft withMessage(String otherMessage) {
-        return new Draft(text, type, encryptedDataKey, application, description, tags, otherMessage);
-    }
-
     public Draft withText(String otherText, String dataKey) {
         return new Draft(otherText, type, dataKey, application, description, tags, message);
     }

@@ -1,5 +1,6 @@
 package io.registry.server.core.config;
 
+import io.registry.server.core.model.Dubbo;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigTexts;
 import io.registry.server.core.model.config.GrayClient;
@@ -76,7 +77,8 @@ public final class LostEntries {
         // In this order, since a mark is stored before it leaves the others.
         boolean lost =
                 isDue(state, key, unstored.get(key)) || store.state().texts(key).loss() != null;
-        return !lost || state.configuration().containsKey(key)
+        // A Dubbo provider publishes its mapping again if it finds none, but not if it falls back on its own copy.
+        return !lost || state.configuration().containsKey(key) || Dubbo.isGenerated(key.group(), key.dataId())
                 ? null
                 : key + ": lost; an application has a content of it, which this cluster neither has nor has deleted"
                         + " (expected: a restore, an import, or its publication or deletion; if the server was wiped on"

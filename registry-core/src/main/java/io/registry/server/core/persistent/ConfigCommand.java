@@ -106,7 +106,7 @@ public sealed interface ConfigCommand extends PersistentCommand {
             }
             ConfigEdit edit = new ConfigEdit(
                     before.text(), before.md5(), null, before.encryptedDataKey(), null, "", description, tags);
-            return editor.changeConfig(key, edit.applyTo(before, context), context);
+            return editor.alterConfig(key, edit.applyTo(before, context), context);
         }
     }
 

@@ -157,8 +157,17 @@ final class StateEditor {
         return serviceChange(key);
     }
 
-    /** Sets an entry without a version, which leaves the history incomplete. */
+    /**
+     * Sets an entry without a version, which leaves the history incomplete. That repairs a lost entry, unless it may come from
+     * another cluster's backup and lacks what a listener has.
+     */
     PersistentChange setConfig(ConfigKey key, @Nullable ConfigEntry entry) {
+        Losses.Mark mark = state.losses().marks().get(key);
+        if (mark != null
+                && entry != null
+                && (state.losses().restoredMillis() == 0 || mark.md5s().stream().allMatch(entry.md5()::equals))) {
+            setLosses(state.losses().with(key, null));
+        }
         setHistory(state.history().with(state.history().marks().interrupted()));
         return putConfig(key, entry);
     }
@@ -171,8 +180,8 @@ final class StateEditor {
         if (content == null) {
             state.gray().of(key).all().forEach(release -> changeGray(key, release.name(), null, context));
         }
-        ConfigEntry before = state.configuration().get(key);
-        if (content == null && (before != null || !state.deletions().contains(key, ""))) {
+        if (content == null
+                && (state.configuration().containsKey(key) || !state.deletions().contains(key, ""))) {
             addTombstone(key, "");
         }
         if (state.losses().marks().containsKey(key)) {
@@ -182,9 +191,15 @@ final class StateEditor {
         if (content == null || state.losses().restoredMillis() != 0) {
             settle(key);
         }
+        return alterConfig(key, content, context);
+    }
+
+    /** The part of {@link #changeConfig} that repairs no loss, for a write that says nothing about the content. */
+    PersistentChange alterConfig(ConfigKey key, @Nullable ConfigEntry content, WriteContext context) {
         if (!alters(key, content)) {
             return configChange(key);
         }
+        ConfigEntry before = state.configuration().get(key);
         // The clock of the member that made the change before may be ahead.
         ConfigVersion newest = state.history().newest(key);
         boolean ownTime = context.rules() != HistoryRules.LEVEL_3;

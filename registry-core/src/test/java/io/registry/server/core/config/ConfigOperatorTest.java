@@ -191,7 +191,7 @@ class ConfigOperatorTest {
             time.advance(Duration.ofSeconds(1));
             String text = write.replaceFirst("^[12]", "");
             String message = text.equals(write) ? "" : write.startsWith("1") ? TwoWrites.FIRST : TwoWrites.SECOND;
-            Draft draft = text(text.replace("P", "registry-rollback: ")).withMessage(message);
+            Draft draft = new Draft(text.replace("P", "registry-rollback: "), null, "", null, null, null, message);
             await(
                     text.equals("-")
                             ? member.remove(ALICE, KEY, Precondition.ANY, message)

@@ -1,5 +1,6 @@
 package io.registry.server.core.config;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.core.ManualTime;
@@ -7,13 +8,16 @@ import io.registry.server.core.UnkeptLog;
 import io.registry.server.core.event.Origin;
 import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.model.config.ConfigChange;
+import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigTexts;
+import io.registry.server.core.model.config.ConfigVersion;
 import io.registry.server.core.model.config.ForcedRefresh;
 import io.registry.server.core.model.config.GrayClient;
 import io.registry.server.core.model.config.GrayRule;
 import io.registry.server.core.model.config.Losses;
 import io.registry.server.core.model.config.Precondition;
+import io.registry.server.core.persistent.ConfigCommand;
 import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.core.persistent.LossCommand;
 import io.registry.server.core.persistent.PersistentChange;
@@ -199,6 +203,49 @@ class LossPropertiesTest {
 
         assertThat(shop.copies).containsValue("the last copy");
         assertThat(cluster.lost()).containsExactly(KEYS.get(0));
+    }
+
+    @Test
+    void anImportWithAHistoryRepairsALostEntry() {
+        KEYS.subList(0, 2).forEach(key -> shop.copies.put(key, "first"));
+        Cluster cluster = new Cluster(FeatureLevel.SUPPORTED, true).connect(shop);
+        var past = List.of(new ConfigOperator.PastVersion(ConfigVersion.Change.CREATED, draft("first"), "", "", 1));
+
+        await(cluster.operator.createWithHistory(OPERATOR, KEYS.get(0), draft("first"), past));
+        await(cluster.operator.createWithHistory(OPERATOR, KEYS.get(1), draft("second"), past));
+
+        assertThat(cluster.lost()).isEmpty();
+        cluster.assertCurrent(shop);
+    }
+
+    @Test
+    void aNewerBackupRepairsWhatItHasAndADescriptionRepairsNothing() {
+        Cluster old = new Cluster(FeatureLevel.SUPPORTED, true).connect(shop);
+        old.publish(KEYS.get(0), "revoked");
+        PersistentState backup = old.store.state();
+        old.publish(KEYS.get(0), "rotated");
+        old.publish(KEYS.get(1), "later");
+        Cluster fresh = new Cluster(FeatureLevel.SUPPORTED, true);
+        fresh.restore(backup);
+        fresh.connect(shop);
+        ConfigEntry later = requireNonNull(old.operator.get(KEYS.get(1)));
+
+        // By now the cluster takes the backup for its own, and begins no recovery.
+        await(fresh.log.propose(new ConfigCommand.PutConfig(KEYS.get(1), later, Precondition.ANY)));
+        await(fresh.operator.describe(OPERATOR, KEYS.get(0), "ask the shop's team", null, ""));
+
+        assertThat(fresh.connect(shop).lost()).containsExactly(KEYS.get(0));
+        assertThat(shop.copies).containsEntry(KEYS.get(0), "rotated");
+    }
+
+    @Test
+    void aProviderFindsNoLostMappingAndItsConsumersKeepTheirs() {
+        ConfigKey mapping = new ConfigKey("", "mapping", "com.example.shop.Stock");
+        ConfigOperator operator = new Cluster(FeatureLevel.SUPPORTED, true).operator;
+
+        assertThat(operator.compare(mapping, shop.claims, ConfigOperator.md5("stock")))
+                .isEqualTo(ConfigOperator.Copy.LOST);
+        assertThat(operator.lost().refusal(mapping)).isNull();
     }
 
     @Test
