@@ -39,6 +39,15 @@ final class Masker {
             + "|[ \\t]{0,80}(=)))[ \\t]*+");
 
     private static final Pattern NAME = Pattern.compile("[\\p{L}\\w.\\[\\]/*$<-]++");
+
+    /** Base64 for URLs has underscores too, but letters of both cases. */
+    private static final Pattern SNAKE_CASE = Pattern.compile("(?=.*_)(?:[A-Z\\d_]++|[a-z\\d_-]++)");
+
+    /** Group 1 is a well-formed tag. What looks like one in a comment or in character data is not. */
+    private static final Pattern MARKUP = Pattern.compile("(?s)<!--.*?(?:-->|\\z)|<!\\[CDATA\\[.*?(?:]]>|\\z)"
+            + "|(</?[\\w:.-]++(?:\\s++[\\w:.-]++=(?:\"[^\"<]*+\"|'[^'<]*+'))*+\\s*+/?>)");
+
+    private static final Pattern ATTRIBUTE_VALUE = Pattern.compile("\"[^\"]*+\"|'[^']*+'");
     private static final int NAME_CHARS_MAX = 200;
     private static final int DEPTH_MAX = 1_000;
 
@@ -61,6 +70,9 @@ final class Masker {
     }
 
     BitSet ofEntry(String dataId) {
+        if (forLog && Syntax.of("", dataId) == Syntax.XML) {
+            return allButTags();
+        }
         Key entry = new Key(-1, dataId, Secrets.isName("", dataId));
         hasFormat = Syntax.of("", dataId) != null;
         // Seata keeps each setting in an entry of its own, and a password can look like anything.
@@ -87,6 +99,20 @@ final class Masker {
             return ofEntry("");
         }
         value(key, text.length());
+        return hidden;
+    }
+
+    /** The keys of XML are the names of its elements and attributes. */
+    private BitSet allButTags() {
+        for (Matcher markup = MARKUP.matcher(text); markup.find(); ) {
+            if (markup.start(1) >= 0) {
+                hide(at, markup.start());
+                at = markup.end();
+                Matcher values = ATTRIBUTE_VALUE.matcher(text).region(markup.start(), at);
+                values.results().forEach(value -> hide(value.start() + 1, value.end() - 1));
+            }
+        }
+        hide(at, text.length());
         return hidden;
     }
 
@@ -165,7 +191,9 @@ final class Masker {
         boolean doubtful = pair.start(4) == end
                 && (item
                         || parent.indent >= 0
-                        || !(name.contains(".") || name.contains("_") || isSetting(end(REST_OF_LINE, at))));
+                        || !(name.contains(".")
+                                || SNAKE_CASE.matcher(name).matches()
+                                || isSetting(end(REST_OF_LINE, at))));
         if (doubtful || !NAME.matcher(name).matches()) {
             at = Math.max(at, prose(parent, pair.start(group), end));
         }

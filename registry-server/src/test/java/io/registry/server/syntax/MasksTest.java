@@ -93,6 +93,23 @@ class MasksTest {
     }
 
     @Test
+    void aLogGetsTheTagsOfXml() {
+        String sample = """
+                «<?xml version="1.0"?>»
+                <beans>
+                  «<!-- <old a="one"/> -->»
+                  <bean id="«one»" dir='«C:\\»'
+                      class="«a>b»"/>
+                  <url>«one»</url><sql>«<![CDATA[<one>]]>»</sql>
+                  <login>«a<one!»</login>
+                </beans>
+                «<one»""";
+
+        assertThat(Masks.LOG.content("app.xml", sample.replaceAll("[«»]", "")))
+                .isEqualTo(sample.replaceAll("«.*?»", Masks.MASK));
+    }
+
+    @Test
     void aLongValueIsHiddenWhole() {
         for (String start : List.of("\"", "'", "\"\"\"", "[", "|\n  ", "[".repeat(100_000))) {
             assertThat(Masks.SCREEN.content("", "token: " + start + "x ".repeat(200_000)))
