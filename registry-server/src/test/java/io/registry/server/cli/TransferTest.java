@@ -627,6 +627,21 @@ class TransferTest {
         }
     }
 
+    @Test
+    void aRefusedEntryHoldsBackNoLaterChangeOfThoseThatCameWithIt() {
+        assumeTrue(there.server().product() == RemoteServer.Product.REGISTRY, "Nacos has no change sets");
+        String namespace = there.newNamespace();
+        commit(namespace, Map.of("a.json", "[", "b", "1"));
+        try (TestServer strict = TestServer.start("--registry.config.refuse-malformed=true");
+                TransferRun run = importing(there.address(), strict.address(), namespace, "--follow --interval=1")) {
+            run.awaitOutput("following changes");
+            there.publish(namespace, "b", "2");
+            there.publish(namespace, "c", "1");
+            run.awaitOutput("/G/c: copied");
+            assertThat(Side.of(strict).text(namespace, "b")).as(run.output()).isEqualTo("2");
+        }
+    }
+
     /** Makes a change set at the other side. An empty content is a deletion. */
     private void commit(String namespace, Map<String, String> contents) {
         List<Map<String, Object>> entries = contents.entrySet().stream()

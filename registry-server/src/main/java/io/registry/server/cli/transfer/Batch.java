@@ -130,7 +130,7 @@ final class Batch {
         }
     }
 
-    /** Returns the entries of the change set that has last changed an entry at the source. */
+    /** Returns the entries that still have the change which the last change set of an entry has made at the source. */
     private List<ConfigKey> changedWith(ConfigKey key) throws RemoteException, InterruptedException {
         List<Entry> versions = source.isNacos() ? List.of() : source.versions(source.place(key));
         String id = versions.isEmpty() ? "" : versions.get(0).field("changeSetId");
@@ -140,7 +140,15 @@ final class Batch {
         Call call = Call.get("v3/admin/cs/history/changeSet")
                 .with("namespaceId", key.namespace())
                 .with("id", id);
-        return source.server().list(call, row -> new Entry(row).key(key.namespace()), row -> row);
+        return source.server().list(call, Entry::new, Entry::name).stream()
+                .filter(version -> !hasChangedSince(version.key(key.namespace()), version.millis("modifyTime")))
+                .map(version -> version.key(key.namespace()))
+                .toList();
+    }
+
+    private boolean hasChangedSince(ConfigKey key, long millis) {
+        Write write = writes.get(key);
+        return write != null && write.wanted() != null && write.wanted().modifiedMillis() > millis;
     }
 
     private void end(ConfigKey key, @Nullable String refusal) {
