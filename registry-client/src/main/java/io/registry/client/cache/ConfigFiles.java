@@ -40,6 +40,8 @@ public final class ConfigFiles {
     private static final int HEADER_LINES = 5;
     private static final String ABSENT = ".absent";
     private static final String JOURNAL = ".journal";
+    /** A directory of their own, since each read lists it. */
+    private static final String JOURNALS = "journals";
     /** An application may ask for any number of names. After so many new records of absence, only as many remain. */
     private static final int ABSENCES_KEPT = 1_000;
 
@@ -98,7 +100,7 @@ public final class ConfigFiles {
     public CompletableFuture<Optional<ConfigVersion>> load(Entry key) {
         CompletableFuture<Optional<ConfigVersion>> result = new CompletableFuture<>();
         runtime.files().execute(() -> {
-            newestFirst(directory, "*" + JOURNAL).forEach(this::replay);
+            newestFirst(directory.resolve(JOURNALS), "*" + JOURNAL).forEach(this::replay);
             Optional<ConfigVersion> copy = Optional.ofNullable(read(key));
             runtime.loop().execute(() -> result.complete(copy));
         });
@@ -132,7 +134,7 @@ public final class ConfigFiles {
         }
         try {
             createDirectory(directory);
-            Path journal = directory.resolve(StateFile.name(unwritten.keySet()) + JOURNAL);
+            Path journal = directory.resolve(JOURNALS).resolve(StateFile.name(unwritten.keySet()) + JOURNAL);
             if (unwritten.size() > 1) {
                 StateFile.write(journal, unwritten);
             }
