@@ -218,11 +218,13 @@ public final class Registration
 
     /** The application may have registered its instance again through the client, or have deregistered it. */
     private @Nullable Instance registered(Instance instance) {
+        // A client that does not know returns this.
+        Instance last = withSickness(instance);
         try {
-            return naming.getRegisteredInstance(service, group, instance);
+            return naming.getRegisteredInstance(service, group, last);
         } catch (RegistryException e) {
             // The client is closed or stalled, which the change that follows reports.
-            return instance;
+            return last;
         }
     }
 

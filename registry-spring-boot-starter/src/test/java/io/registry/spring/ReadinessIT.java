@@ -9,6 +9,9 @@ import static org.springframework.boot.availability.ReadinessState.REFUSING_TRAF
 
 import io.registry.api.NamingService;
 import io.registry.api.model.Instance;
+import io.registry.client.NamingFactory;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.Set;
 import java.util.UUID;
@@ -45,6 +48,10 @@ class ReadinessIT {
     }
 
     private ConfigurableApplicationContext start(Runner runner, String... settings) {
+        return builder(runner).run(Stream.of(settings).map(each -> "--" + each).toArray(String[]::new));
+    }
+
+    private SpringApplicationBuilder builder(Runner runner) {
         return new SpringApplicationBuilder(Contexts.Application.class)
                 .web(WebApplicationType.NONE)
                 .properties(
@@ -56,8 +63,7 @@ class ReadinessIT {
                     logs.attach();
                     context.getBeanFactory()
                             .registerSingleton("runner", (ApplicationRunner) arguments -> runner.run(context));
-                })
-                .run(Stream.of(settings).map(each -> "--" + each).toArray(String[]::new));
+                });
     }
 
     private void awaitListed(ConfigurableApplicationContext context, boolean listed) {
@@ -176,6 +182,28 @@ class ReadinessIT {
             publish(context, ACCEPTING_TRAFFIC);
             naming.registerInstance(service, "127.0.0.1", 1);
             assertThat(own(naming)).isEmpty();
+        }
+    }
+
+    @Test
+    void anApplicationWithANamingServiceOfItsOwnRecovers() {
+        try (NamingService naming = NamingFactory.createNamingService(SERVER.serverAddr())) {
+            Object decorator = Proxy.newProxyInstance(
+                    NamingService.class.getClassLoader(),
+                    new Class<?>[] {NamingService.class},
+                    (proxy, method, arguments) -> method.getName().equals("getRegisteredInstance")
+                            ? InvocationHandler.invokeDefault(proxy, method, arguments)
+                            : method.invoke(naming, arguments));
+            try (ConfigurableApplicationContext context = builder(loading -> {})
+                    .initializers(starting -> starting.getBeanFactory().registerSingleton("naming", decorator))
+                    .run()) {
+                naming.registerInstance(service, "127.0.0.1", 1);
+
+                publish(context, REFUSING_TRAFFIC);
+                Applications.await("sick", () -> own(naming).noneMatch(Instance::healthy));
+                publish(context, ACCEPTING_TRAFFIC);
+                Applications.await("well", () -> own(naming).anyMatch(Instance::healthy));
+            }
         }
     }
 
