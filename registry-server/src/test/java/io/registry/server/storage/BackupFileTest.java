@@ -28,6 +28,7 @@ import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.ConfigCommand;
 import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.core.persistent.ImportMark;
+import io.registry.server.core.persistent.LossCommand;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentState;
@@ -632,7 +633,7 @@ class BackupFileTest {
 
         @Override
         public CompletionStage<CommandResult> propose(PersistentCommand command) {
-            if (command instanceof AccountCommand.AcceptKey) {
+            if (command instanceof AccountCommand.AcceptKey || command instanceof LossCommand) {
                 return CompletableFuture.completedFuture(CommandResult.DONE);
             }
             if (left-- <= 0) {
