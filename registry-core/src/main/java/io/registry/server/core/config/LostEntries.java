@@ -32,7 +32,10 @@ import org.slf4j.LoggerFactory;
 public final class LostEntries {
 
     private static final Logger LOG = LoggerFactory.getLogger(LostEntries.class);
-    private static final int MD5_LENGTH = 32;
+
+    /** No entry can have the empty content, so a client that reports it has no copy. */
+    private static final String EMPTY_MD5 = Drafts.md5(new byte[0]);
+
     private static final int MARKS_PER_COMMAND = 1_000;
 
     private final PersistentStore store;
@@ -60,7 +63,8 @@ public final class LostEntries {
     boolean keeps(PersistentState state, ConfigKey key, GrayClient client, String md5) {
         ConfigTexts texts = state.texts(key);
         boolean inReleaseOfAbsentEntry = texts.plain() == null && texts.pick(client) != null;
-        if (inReleaseOfAbsentEntry || md5.length() != MD5_LENGTH || !state.isUnexplained(key, md5)) {
+        boolean hasCopy = md5.length() == EMPTY_MD5.length() && !md5.equals(EMPTY_MD5);
+        if (inReleaseOfAbsentEntry || !hasCopy || !state.isUnexplained(key, md5)) {
             return texts.spares(client, md5);
         }
         Losses.Mark known = texts.loss();

@@ -262,6 +262,14 @@ class LossPropertiesTest {
     }
 
     @Test
+    void anEmptyContentMarksNothing() {
+        shop.copies.put(KEYS.get(0), "");
+
+        assertThat(new Cluster(FeatureLevel.SUPPORTED, true).connect(shop).lost())
+                .isEmpty();
+    }
+
+    @Test
     void marksAndDeletionsAreBoundedAndStillCount() {
         Cluster cluster = new Cluster(FeatureLevel.SUPPORTED, false);
         List<ConfigKey> many = IntStream.rangeClosed(0, Losses.ENTRIES_MAX)
