@@ -116,7 +116,7 @@ final class V1ConfigOperations {
                 .costing(call -> Get.of(call) == Get.ENTRY ? Cost.SMALL : Cost.SCAN)
                 .params(ConfigSearch.LIST, EXPORT, ConfigSearch.EXPORT)
                 .params(ConfigParams.KEY, EntryOperations.SHOW, ConfigCalls.TAG, BETA)
-                .params(HttpClaims.HEADERS)
+                .params(HttpClaims.headers())
                 .returnsText()
                 .returnsBare(EntryRow.class)
                 .returnsBare(V1Result.class, GrayRow.class)

@@ -106,7 +106,7 @@ public final class EntryOperations {
     public Operation readV2Operation() {
         return Operation.of("Returns the text of an entry.", this::readV2)
                 .params(ConfigParams.KEY, ConfigCalls.TAG)
-                .params(HttpClaims.HEADERS)
+                .params(HttpClaims.headers())
                 .returns(String.class);
     }
 
@@ -122,7 +122,7 @@ public final class EntryOperations {
     public Operation readV3Operation() {
         return Operation.of("Returns the text that this client gets, or code 20004 if there is none.", this::readV3)
                 .params(ConfigParams.KEY, ConfigParams.CONSISTENT, ConfigCalls.TAG)
-                .params(HttpClaims.HEADERS)
+                .params(HttpClaims.headers())
                 .returns(EntryRow.class);
     }
 

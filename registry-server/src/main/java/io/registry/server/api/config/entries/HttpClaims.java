@@ -21,9 +21,11 @@ public final class HttpClaims {
                     "X-Real-IP", "The client's address, if there is no X-Forwarded-For.")
             .inHeader();
 
-    public static final Input[] HEADERS = {TAG, FORWARDED_FOR, REAL_IP};
-
     private HttpClaims() {}
+
+    public static Input[] headers() {
+        return new Input[] {TAG, FORWARDED_FOR, REAL_IP};
+    }
 
     /** Like the address that a gRPC client declares, this one needs no trusted proxy. {@code tag} is the parameter, or blank. */
     public static GrayClient of(HttpCall call, String tag) {

@@ -223,7 +223,7 @@ public final class GrayRoutes {
                                 + " Without casMd5, or with casMd5=unedited, an edit of the base text since the release began is one.",
                         RollbackRoutes.withConflicts(this::promote))
                 .params(ConfigParams.KEY, NAME, GRAY_MD5, ConfigCalls.MESSAGE)
-                .params(RollbackRoutes.CONDITION)
+                .params(RollbackRoutes.condition())
                 .returns(Boolean.class);
     }
 

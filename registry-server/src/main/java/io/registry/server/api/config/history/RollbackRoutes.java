@@ -51,8 +51,6 @@ public final class RollbackRoutes {
                     "Writes only if the base text has this MD5; if empty, only if the entry is absent. May also be a header.")
             .orBlank();
     private static final Param<String> CAS_HEADER = CAS.inHeader();
-    public static final Input[] CONDITION = {CAS, CAS_HEADER};
-
     private static final Param<String> NAMESPACE_ID = Param.text("namespaceId", "The namespace.");
 
     /** Has no default, so that a misspelled parameter does not take back the default namespace. */
@@ -110,6 +108,10 @@ public final class RollbackRoutes {
                         rollbacks::rollBack)
                 .params(ConfigParams.KEY, VERSION, CAS, CAS_HEADER, ConfigCalls.MESSAGE)
                 .returns(Boolean.class);
+    }
+
+    public static Input[] condition() {
+        return new Input[] {CAS, CAS_HEADER};
     }
 
     public static Precondition.Exact expectedMd5(HttpCall call) {

@@ -176,7 +176,7 @@ public final class ConfigPolls implements LongPollHandler, ConfigListeners.Polls
                         "Waits until one of some entries changes, and returns their names as URL-encoded text, not JSON.",
                         this)
                 .params(LISTENED.required(), TIMEOUT, NO_WAIT, APPLICATION)
-                .params(HttpClaims.HEADERS)
+                .params(HttpClaims.headers())
                 .returnsFile("application/json");
     }
 
