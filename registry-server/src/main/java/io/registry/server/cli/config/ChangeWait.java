@@ -167,14 +167,14 @@ final class ChangeWait {
         ArrayNode entries = json.put("taken", taken).put("timedOut", !settled).putArray("entries");
         texts.forEach(text -> text.describe(entries.addObject()));
         ArrayNode commands = json.putArray("goBack");
-        for (String command : waysBack(terminal)) {
+        for (String command : waysBack(terminal, named)) {
             terminal.note("to go back: " + command);
             commands.add(command);
         }
         return taken ? 0 : 1;
     }
 
-    private Set<String> waysBack(Terminal terminal) throws RemoteException, InterruptedException {
+    private Set<String> waysBack(Terminal terminal, boolean ofMany) throws RemoteException, InterruptedException {
         ConfigCommand command = (ConfigCommand) Objects.requireNonNull(spec).userObject();
         Set<String> commands = new LinkedHashSet<>();
         int asked = 0;
@@ -185,7 +185,7 @@ final class ChangeWait {
             if (!wayBack.isEmpty() && text.isChanged()) {
                 commands.add(wayBack);
             } else if (asked++ < WAYS_BACK_MAX) {
-                List<String> words = text.wayBack();
+                List<String> words = text.wayBack(ofMany);
                 if (!words.isEmpty()) {
                     commands.add(command.server.command(terminal, command.namespace, words.toArray(String[]::new)));
                 }

@@ -290,8 +290,12 @@ final class ListenerWatch {
         return !before.get(0).isAbout(md5);
     }
 
-    /** Returns the words of the command that takes the text back; none if the history has no version for that. */
-    List<String> wayBack() throws RemoteException, InterruptedException {
+    /**
+     * Returns the words of the command that takes the text back; none if the history has no version for that.
+     *
+     * @param ofMany whether the command is about many entries, so that a pipeline's second run advises what its first did
+     */
+    List<String> wayBack(boolean ofMany) throws RemoteException, InterruptedException {
         String entry = Entry.name(key);
         if (rule != null) {
             return List.of("config", "gray", "stop", entry, rule.name());
@@ -301,12 +305,12 @@ final class ListenerWatch {
             return List.of();
         }
         Optional<Entry> last = store.latestChange(key);
-        // The update of one entry is a change set too, but a rollback names that entry. Undoing its creation deletes
-        // it.
+        // The update of one entry is a change set too, but a rollback names that entry.
+        // Undoing its creation deletes it.
         String changeSet = last.filter(
                         version -> version.json().path("changeSetEntries").asInt(0) > 1
                                 || (version.isCreation()
-                                        ? isChanged()
+                                        ? ofMany || isChanged()
                                         : !version.field("opType").startsWith("U")))
                 .map(version -> version.field("changeSetId"))
                 .orElse("");
