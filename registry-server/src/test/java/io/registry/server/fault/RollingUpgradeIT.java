@@ -6,6 +6,7 @@ import io.registry.distro.model.NodeId;
 import io.registry.server.cli.Shell;
 import io.registry.server.cli.shell.ServerOptions;
 import io.registry.server.compat.ReleasedServer;
+import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.core.member.ClusterMember;
 import io.registry.server.core.persistent.CommandCodec;
 import io.registry.server.core.persistent.FeatureLevel;
@@ -22,6 +23,7 @@ import io.registry.server.testkit.Ports;
 import io.registry.server.testkit.ReleasedVersion;
 import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestServer;
+import io.registry.server.testkit.Unique;
 import io.registry.server.testkit.network.LoopbackNetwork;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -120,6 +122,8 @@ class RollingUpgradeIT {
                 Answer early = calls.exchange(members.get(0), SETTLED, "POST", FINALIZE);
                 assertThat(early.status()).as(early.body()).isEqualTo(409);
                 awaitListeners(members);
+                assertCopyIsKept(cluster.node(0), cluster.node(1));
+                assertCopyIsKept(cluster.node(1), cluster.node(0));
                 applyFolder(members.get(0), directory.resolve("folder"));
                 upgraded.subList(1, 3).forEach(member -> roll.accept("upgrade", member));
                 roll.accept(EMPTYING, upgraded.get(0));
@@ -227,6 +231,31 @@ class RollingUpgradeIT {
                     () -> !call(member, "GET", ENTRY + "/listeners", gray())
                             .body()
                             .contains("unreachable"));
+        }
+    }
+
+    /** Behind a load balancer, a client polls one version with the content of a lost entry, and reads from the other. */
+    private static void assertCopyIsKept(TestServer polled, TestServer read) {
+        String configs = "/v1/cs/configs";
+        Object[] entry = {"group", "LOST", "dataId", Unique.name("copy")};
+        String line = String.join("\u0002", entry[3].toString(), "LOST", ConfigOperator.md5("limit=5")) + "\u0001";
+
+        polled.http()
+                .header("Long-Pulling-Timeout", "30000")
+                .header("Long-Pulling-Timeout-No-Hangup", "true")
+                .post(configs + "/listener", "Listening-Configs", line)
+                .expect(200);
+
+        Await.until(
+                "the other version refuses the read",
+                SETTLED,
+                () -> read.http().get(configs, entry).statusCode() == 409);
+        polled.http().delete(configs, entry).expect(200);
+        for (TestServer member : List.of(polled, read)) {
+            Await.until(
+                    "the deletion ends the loss",
+                    SETTLED,
+                    () -> member.http().get(configs, entry).statusCode() == 404);
         }
     }
 

@@ -45,6 +45,9 @@ public final class LostEntries {
     /** The marks that are not stored yet. They already count on this member, since a read can follow its listener at once. */
     private final Map<ConfigKey, Losses.Mark> unstored = new ConcurrentHashMap<>();
 
+    /** What other members have seen polled, while no mark can be stored. This goes in 2.2.0. */
+    private final Set<ConfigKey> heard = ConcurrentHashMap.newKeySet();
+
     private final AtomicBoolean storing = new AtomicBoolean();
 
     /** After a failure, the marks wait for {@link #retry}, so that no listener adds a line to the log. */
@@ -79,14 +82,22 @@ public final class LostEntries {
     public @Nullable String refusal(ConfigKey key) {
         PersistentState state = store.state();
         // In this order, since a mark is stored before it leaves the others.
-        boolean lost =
-                isDue(state, key, unstored.get(key)) || store.state().texts(key).loss() != null;
+        boolean lost = isDue(state, key, unstored.get(key))
+                || store.state().texts(key).loss() != null
+                || (heard.contains(key) && state.mayBeLost(key));
         // A Dubbo provider publishes its mapping again if it finds none, but not if it falls back on its own copy.
         return !lost || state.configuration().containsKey(key) || Dubbo.isGenerated(key.group(), key.dataId())
                 ? null
                 : key + ": lost; an application has a content of it, which this cluster neither has nor has deleted"
                         + " (expected: a restore, an import, or its publication or deletion; if the server was wiped on"
                         + " purpose, run 'registry config lost --accept')";
+    }
+
+    /** Notes that a client has polled another member with a content of an absent entry. This goes in 2.2.0. */
+    public void heardOf(ConfigKey key) {
+        if (heard.size() < Losses.ENTRIES_MAX) {
+            heard.add(key);
+        }
     }
 
     private static boolean isDue(PersistentState state, ConfigKey key, Losses.@Nullable Mark mark) {
@@ -128,7 +139,7 @@ public final class LostEntries {
     }
 
     /** Until an upgrade from 2.0.0 is finalized, marks stay on their member. This goes in 2.2.0. */
-    private boolean canStore() {
+    public boolean canStore() {
         return FeatureLevel.of(store.state()) >= FeatureLevel.VERSION_2_1;
     }
 

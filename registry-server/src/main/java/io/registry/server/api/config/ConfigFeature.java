@@ -15,6 +15,7 @@ import io.registry.server.api.config.history.UndoRoutes;
 import io.registry.server.api.config.history.VersionRoutes;
 import io.registry.server.api.config.listeners.ConfigPolls;
 import io.registry.server.api.config.listeners.ListenerQueries;
+import io.registry.server.api.config.listeners.PolledCopies;
 import io.registry.server.core.config.HistoryExpiry;
 import io.registry.server.core.config.RecoveryTimer;
 import io.registry.server.core.config.Rollbacks;
@@ -48,7 +49,8 @@ public final class ConfigFeature implements Feature {
             long textCacheBytes) {
         this.node = node;
         longTexts = new LongTexts(encodedCharsMax, textCacheBytes);
-        polls = new ConfigPolls(node.configuration(), node.policy(), node.loop(), heldMax, requestsMax);
+        PolledCopies copies = new PolledCopies(node.configuration().lost(), node.members());
+        polls = new ConfigPolls(node.configuration(), node.policy(), node.loop(), copies, heldMax, requestsMax);
         listeners = new ListenerQueries(
                 node.configuration(), node.core().configListeners(), polls, node.members(), node.policy());
         historyExpiry = new HistoryExpiry(node.loop(), node.configuration().history(), majority::wallMillis);

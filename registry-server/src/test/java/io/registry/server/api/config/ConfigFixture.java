@@ -58,7 +58,7 @@ public final class ConfigFixture {
     }
 
     public ConfigPolls pollsWithRoom(long bytes) {
-        return new ConfigPolls(configuration, policy(), loop, bytes, 9);
+        return new ConfigPolls(configuration, policy(), loop, copies -> {}, bytes, 9);
     }
 
     AccessPolicy policy() {

@@ -145,6 +145,7 @@ public final class ConfigPolls implements LongPollHandler, ConfigListeners.Polls
     private final ConfigOperator configuration;
     private final AccessPolicy policy;
     private final DistroTimer timer;
+    private final Consumer<List<PolledCopies.Copy>> copies;
     private final Map<ConfigKey, Set<Poll>> byKey = new ConcurrentHashMap<>();
     private final Set<Poll> all = ConcurrentHashMap.newKeySet();
     private final AtomicLong held = new AtomicLong();
@@ -161,7 +162,13 @@ public final class ConfigPolls implements LongPollHandler, ConfigListeners.Polls
      * @param requestsMax the limit for their open requests
      */
     public ConfigPolls(
-            ConfigOperator configuration, AccessPolicy policy, DistroTimer timer, long heldMax, int requestsMax) {
+            ConfigOperator configuration,
+            AccessPolicy policy,
+            DistroTimer timer,
+            Consumer<List<PolledCopies.Copy>> copies,
+            long heldMax,
+            int requestsMax) {
+        this.copies = copies;
         this.pollsMax = requestsMax - requestsMax / REFUSALS_PART;
         this.pollPermits = new Semaphore(pollsMax);
         this.refusalPermits = new Semaphore(requestsMax - pollsMax);
@@ -244,11 +251,16 @@ public final class ConfigPolls implements LongPollHandler, ConfigListeners.Polls
                     }));
         }
         StringBuilder changed = new StringBuilder();
+        List<PolledCopies.Copy> lost = new ArrayList<>();
         for (WatchedEntry each : watched) {
-            if (poll.compare(each) == ConfigOperator.Copy.STALE) {
+            ConfigOperator.Copy copy = poll.compare(each);
+            if (copy == ConfigOperator.Copy.STALE) {
                 changed.append(each.line());
+            } else if (copy == ConfigOperator.Copy.LOST) {
+                lost.add(new PolledCopies.Copy(each.key(), poll.address, poll.application));
             }
         }
+        copies.accept(lost);
         // Nothing else tells an undecided client that this member has caught up, so let it ask again soon.
         Duration timeout = poll.undecided ? REFUSED_AFTER : held(Objects.requireNonNullElse(call.header(TIMEOUT), ""));
         if (!waits || !changed.isEmpty() || stopping) {
