@@ -2,6 +2,7 @@ package io.registry.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.registry.server.testkit.NamingClient;
 import io.registry.server.testkit.SharedServer;
 import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
@@ -29,6 +30,10 @@ class CostTest {
     private static final String BOUNDED = """
             # Shared among the callers, and encoded by one at a time
             GET /v1/ns/instance/list
+            GET /v1/ns/service/list
+            GET /prometheus
+            GET /prometheus/namespaceId/{namespaceId}
+            GET /prometheus/namespaceId/{namespaceId}/service/{service}
             GET /eureka/apps
             GET /eureka/apps/delta
             GET /eureka/apps/{app}
@@ -44,7 +49,6 @@ class CostTest {
             GET /v1/cs/history
             GET /v3/admin/cs/config/gray
             GET /v1/ns/service
-            GET /v1/ns/service/list
             GET /v3/admin/ns/drain/preview
             # In proportion to the request, or to what it changes
             POST /v1/cs/configs/listener
@@ -114,7 +118,6 @@ class CostTest {
     @ParameterizedTest
     @CsvSource({
         "GET, /v3/admin/ns/instance/list, '', SCAN",
-        "GET, /prometheus, '', SCAN",
         "GET, /v1/ns/operator/metrics, onlyStatus=false, SMALL",
         "GET, /v3/admin/ns/client, clientId=c, SMALL",
         "GET, /v1/cs/configs, dataId=d, SMALL",
@@ -125,7 +128,6 @@ class CostTest {
         "DELETE, /v1/cs/configs, delType=ids, SCAN",
         "GET, /v1/cs/history, search=accurate, SCAN",
         "GET, /v3/admin/cs/config/list, consistent=true, SCAN_ACROSS_MEMBERS",
-        "GET, /v1/ns/service/list, pageNo=1&pageSize=2147483647&groupName=empty, SMALL",
         "GET, /v3/admin/ns/consumers, ip=127.0.0.7&verdict=true, URGENT",
         "GET, /v3/admin/ns/consumers, ip=127.0.0.7&verdict=true&pageSize=500, URGENT_SCAN",
         "GET, /v3/admin/ns/consumers, zone=a&verdict=true, URGENT_SCAN",
@@ -135,6 +137,28 @@ class CostTest {
     void parametersChooseTheCost(String method, String path, String query, Cost expected) {
         assertThat(cost(Objects.requireNonNull(routes.find(method, path)), query))
                 .isEqualTo(expected);
+    }
+
+    /** In a cold start, all applications call at once, and scans would be refused. Only a mirror asks for the names of all groups. */
+    @Test
+    void noCallOfApplicationsIsAScanInALargeEstate() {
+        String namespace = Unique.name("large");
+        try (NamingClient provider = NamingClient.on(server.port()).namespace(namespace)) {
+            for (int i = 0; i < 2_001; i++) {
+                provider.register("s" + i, "127.0.0.9", 80);
+            }
+            String query = "namespaceId=" + namespace + "&groupName=G1&serviceName=s0&pageNo=1&pageSize=2147483647";
+
+            assertThat(routes.all())
+                    .filteredOn(route -> ClientCalls.contains(route.method(), route.path()))
+                    .filteredOn(route -> cost(route, query).isScan())
+                    .extracting(Route::path)
+                    .containsExactly("/v1/ns/service/names");
+            assertThat(server.http().get("/v1/ns/service/list?" + query).json().path("doms"))
+                    .hasSize(2_001);
+            assertThat(server.http().get("/v2/ns/service/list?" + query).data().path("services"))
+                    .hasSize(2_001);
+        }
     }
 
     @Test

@@ -41,7 +41,6 @@ import org.jspecify.annotations.Nullable;
 public final class V1ServiceRoutes {
 
     private static final Param.Given<Float> REQUIRED_THRESHOLD = ServiceParams.THRESHOLD.required();
-    private static final int FEW_NAMES = 2_000;
     private static final ParamGroup<Paging> PAGING =
             PageParams.of(PageParams.NUMBER.required(), PageParams.SIZE.required());
     private static final Param<String> ANY_NAMESPACE = Param.text("namespaceId", "The namespace; without it, all.");
@@ -196,31 +195,12 @@ public final class V1ServiceRoutes {
     }
 
     private Operation listOperation() {
-        return Operation.of("Returns a page of the names of a group's services.", this::list)
-                .costing(call -> costOfNames(call, call.params().get(PAGING), discovery))
+        ServiceNamePages pages = new ServiceNamePages(discovery, "doms");
+        return Operation.of(
+                        "Returns a page of the names of a group's services.",
+                        call -> pages.of(call.params(), call.params().get(PAGING)))
                 .params(ServiceNames.NAMESPACE, ServiceNames.GROUP, PAGING)
                 .returnsBare(V1ServiceNames.class);
-    }
-
-    /** Clients ask for all names in one page, which is a scan only in a large group. */
-    static Cost costOfNames(HttpCall call, Paging paging, Discovery discovery) {
-        Params params = call.params();
-        boolean isLarge = paging.size() > FEW_NAMES
-                && discovery
-                                .keys(params.get(ServiceNames.NAMESPACE), params.get(ServiceNames.GROUP))
-                                .size()
-                        > FEW_NAMES;
-        return isLarge ? Cost.SCAN : Cost.SMALL;
-    }
-
-    private Response list(HttpCall call) {
-        discovery.requireAllServices();
-        Params params = call.params();
-        Page<String> names = PageBody.rows(
-                params.get(PAGING)
-                        .of(discovery.keys(params.get(ServiceNames.NAMESPACE), params.get(ServiceNames.GROUP))),
-                ServiceKey::name);
-        return RecordJson.bare(new V1ServiceNames(names.totalCount(), names.pageItems()));
     }
 
     private Operation namesOperation() {

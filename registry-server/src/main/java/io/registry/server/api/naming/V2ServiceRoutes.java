@@ -4,18 +4,15 @@ import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
 import io.registry.proto.json.Utf8Json;
 import io.registry.server.core.query.Discovery;
-import io.registry.server.core.query.Page;
 import io.registry.server.core.query.Paging;
 import io.registry.server.http.Access;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.NacosDialect;
 import io.registry.server.http.Operation;
-import io.registry.server.http.PageBody;
 import io.registry.server.http.PageParams;
 import io.registry.server.http.Param;
 import io.registry.server.http.ParamGroup;
 import io.registry.server.http.Params;
-import io.registry.server.http.RecordJson;
 import io.registry.server.http.Response;
 import io.registry.server.http.ResultBody;
 import io.registry.server.http.Routes;
@@ -59,20 +56,13 @@ final class V2ServiceRoutes {
     }
 
     private Operation listOperation() {
-        return Operation.of("Returns a page of the names of a group's services.", this::list)
-                .costing(call -> V1ServiceRoutes.costOfNames(call, call.params().get(PAGING), discovery))
+        ServiceNamePages pages = new ServiceNamePages(discovery, "services");
+        return Operation.of(
+                        "Returns a page of the names of a group's services.",
+                        call -> ResultBody.success(
+                                pages.of(call.params(), call.params().get(PAGING))))
                 .params(ServiceNames.NAMESPACE, ServiceNames.GROUP, PAGING)
                 .returns(V2ServiceNames.class);
-    }
-
-    private Response list(HttpCall call) {
-        discovery.requireAllServices();
-        Params params = call.params();
-        Page<String> names = PageBody.rows(
-                params.get(PAGING)
-                        .of(discovery.keys(params.get(ServiceNames.NAMESPACE), params.get(ServiceNames.GROUP))),
-                ServiceKey::name);
-        return RecordJson.success(new V2ServiceNames(names.totalCount(), names.pageItems()));
     }
 
     private Operation instancesOperation() {
