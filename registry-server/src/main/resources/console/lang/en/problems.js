@@ -320,11 +320,11 @@ export default {
   'advice.config-edit-lost':
     'Publish the right content, before you restart those applications. To give them all what the backup has, run config lost --accept.',
   'text.config-rejected':
-    'Applications reject the text of {dataId} in {groupName}. Listeners on one member that have rejected it: {rejected}; whose refresh probably fails: {retrying}.',
+    'Applications ({applications}) reject the text of {dataId} in {groupName} of the namespace {namespaceId}. Listeners on one member that have rejected it: {rejected}; whose refresh probably fails: {retrying}.',
   'advice.config-rejected':
     'Open the entry to see their reasons. Correct the text, or go back there. If you go back in another way, change a comment too.',
   'text.config-retried':
-    'Applications keep reading {dataId} in {groupName} since it changed, so their refresh probably fails. Such listeners on one member: {retrying}.',
+    'Applications ({applications}) keep reading {dataId} in {groupName} of the namespace {namespaceId} since it changed, so their refresh probably fails. Such listeners on one member: {retrying}.',
   'advice.config-retried':
     'Open the entry to find them, and read their logs. Correct the text, or go back there. If you go back in another way, change a comment too.',
   'text.gray-release-old':

@@ -79,10 +79,10 @@ export default {
   'advice.config-edit-lost':
     '重启这些应用之前，请先发布正确的内容。如果要让它们全部使用备份中的内容，请运行 config lost --accept。',
   'text.config-rejected':
-    '应用拒绝了 {groupName} 中 {dataId} 的内容。在其中一个节点上，{rejected} 个监听者已拒绝，{retrying} 个可能刷新失败。',
+    '应用（{applications}）拒绝了命名空间 {namespaceId} 的分组 {groupName} 中 {dataId} 的内容。在其中一个节点上，{rejected} 个监听者已拒绝，{retrying} 个可能刷新失败。',
   'advice.config-rejected': '请打开该配置查看原因，修正内容或在该页面回退。若用其他方式回退，请同时修改一处注释。',
   'text.config-retried':
-    '{groupName} 中的 {dataId} 变更后，应用一直在反复读取它，可能是刷新失败。在其中一个节点上有 {retrying} 个这样的监听者。',
+    '命名空间 {namespaceId} 的分组 {groupName} 中的 {dataId} 变更后，应用（{applications}）一直在反复读取它，可能是刷新失败。在其中一个节点上有 {retrying} 个这样的监听者。',
   'advice.config-retried':
     '请打开该配置找到这些应用并查看其日志，修正内容或在该页面回退。若用其他方式回退，请同时修改一处注释。',
   'text.gray-release-old':

@@ -1,6 +1,7 @@
 package io.registry.server.diagnostics;
 
 import io.registry.distro.port.DistroClock;
+import io.registry.server.auth.Logins;
 import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.member.Problem;
@@ -30,7 +31,35 @@ public final class DeniedCalls implements Consumer<RegistryEvent>, ProblemSource
 
     private static final int NAMED_MAX = 5;
 
-    private record Last(long count, long sinceMillis, long atMillis, RegistryEvent.Refused call) {
+    /** Clients try a failed login again every few seconds. */
+    private static final Duration LOGIN_EXPLAINS_FOR = Duration.ofMinutes(1);
+
+    /** {@code call} is the last one, or the failed login at {@code callMillis} that has left the last one without a token. */
+    private record Last(
+            long count,
+            long sinceMillis,
+            long atMillis,
+            RegistryEvent.Refused call,
+            long callMillis,
+            String application) {
+
+        Last then(RegistryEvent.Refused next, long nowMillis) {
+            boolean explained = isLogin()
+                    && next.reason().equals(Logins.NO_LOGIN)
+                    && nowMillis - callMillis <= LOGIN_EXPLAINS_FOR.toMillis();
+            return new Last(
+                    count + 1,
+                    sinceMillis,
+                    nowMillis,
+                    explained ? call : next,
+                    explained ? callMillis : nowMillis,
+                    declared(next));
+        }
+
+        boolean isLogin() {
+            return call.action().endsWith("/login");
+        }
+
         String address() {
             return call.origin().address();
         }
@@ -41,7 +70,7 @@ public final class DeniedCalls implements Consumer<RegistryEvent>, ProblemSource
 
         /** Equal for the callers that make one problem. */
         List<String> key() {
-            return call.action().endsWith("/login") && !user().isEmpty() ? List.of("", user()) : List.of(address());
+            return isLogin() && !user().isEmpty() ? List.of("", user()) : List.of(address());
         }
     }
 
@@ -66,13 +95,16 @@ public final class DeniedCalls implements Consumer<RegistryEvent>, ProblemSource
         if (callers.size() >= CALLERS_MAX && !callers.containsKey(caller)) {
             return;
         }
+        long now = clock.monotonicMillis();
         callers.compute(
                 caller,
-                (known, before) -> new Last(
-                        before == null ? 1 : before.count() + 1,
-                        before == null ? clock.wallMillis() : before.sinceMillis(),
-                        clock.monotonicMillis(),
-                        refused));
+                (known, before) -> before == null
+                        ? new Last(1, clock.wallMillis(), now, refused, now, declared(refused))
+                        : before.then(refused, now));
+    }
+
+    private static String declared(RegistryEvent.Refused call) {
+        return Objects.requireNonNullElse(call.origin().application(), "");
     }
 
     @Override
@@ -104,9 +136,12 @@ public final class DeniedCalls implements Consumer<RegistryEvent>, ProblemSource
                 Reason.LOGIN_OF_OTHER_KEY.warning(last.address(), values);
             default -> Reason.DENIED.notice(last.address(), values);
         };
+        // Only Nacos's clients need these words. The value keeps them, since the console tells the kind of denial by
+        // it.
+        Problem plain =
+                problem.with(problem.text().replace(Logins.UNKNOWN + " ", ""), problem.advice(), problem.values());
         return RestrictedValue.CALLER.addTo(
-                RestrictedValue.RESOURCE.addTo(problem, last.call().resource()),
-                Objects.requireNonNullElse(last.call().origin().application(), ""));
+                RestrictedValue.RESOURCE.addTo(plain, last.call().resource()), last.application());
     }
 
     private static Problem ofLogins(List<Last> alike) {

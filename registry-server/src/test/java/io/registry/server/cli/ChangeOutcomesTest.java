@@ -135,7 +135,9 @@ class ChangeOutcomesTest {
         assertThat(put("size: secret", " --wait").is(1).out()).startsWith("unchanged");
         assertThat(listeners()).containsPattern("orders .* current .* rejected +java.lang.NumberFormatException");
         Await.until("the problem", SOON, () -> shell.run("status").out().contains("pool.yaml in " + group));
-        assertThat(shell.run("status").out()).doesNotContain("NumberFormatException", "secret");
+        assertThat(shell.run("status").out())
+                .contains("Applications (orders) reject", group + " of the namespace public")
+                .doesNotContain("NumberFormatException", "secret");
         assertThat(HOOK.await("pool.yaml in " + group).type()).isEqualTo("problem.started");
 
         assertThat(shell.run(wayBack).is(0).err()).as("one write").isEmpty();

@@ -3,10 +3,12 @@ package io.registry.server.diagnostics;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.registry.server.auth.Logins;
 import io.registry.server.core.CoreFixture;
 import io.registry.server.core.event.Origin;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.member.Problem;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -53,6 +55,21 @@ class DeniedCallsTest {
                         problem -> problem.advice().contains("correct the application's credentials"))
                 .containsExactlyInAnyOrder(
                         tuple("127.1.0.1", "login-expired", true, false), tuple("127.1.0.2", "denied", false, true));
+    }
+
+    @Test
+    void aFailedLoginExplainsTheCallsWithoutATokenForAMinute() {
+        failLogin("127.1.0.1", "nacos");
+        deny("127.1.0.1", Logins.NO_LOGIN);
+
+        assertThat(texts(true))
+                .containsExactly(
+                        "Denied calls: 2 from 127.1.0.1. The last: POST /v1/auth/users/login (login failed). The user is nacos.");
+
+        core.time.advance(Duration.ofSeconds(61));
+        deny("127.1.0.1", Logins.NO_LOGIN);
+
+        assertThat(texts(true)).singleElement().asString().contains("ConfigBatchListenRequest (This needs a login");
     }
 
     private void deny(String address, String reason) {

@@ -457,16 +457,16 @@ public enum Reason {
                     + " config lost --accept."),
     CONFIG_REJECTED(
             Kind.CONFIG_REJECTED,
-            "Applications reject the text of {dataId} in {groupName}. Listeners on one member that have rejected it: {rejected};"
-                    + " whose refresh probably fails: {retrying}.",
+            "Applications ({applications}) reject the text of {dataId} in {groupName} of the namespace {namespaceId}."
+                    + " Listeners on one member that have rejected it: {rejected}; whose refresh probably fails: {retrying}.",
             "See their reasons with config listeners. Correct the text, or go back with config rollback, config gray stop"
                     + " or config delete --heal. If you go back in another way, change a comment too.",
             "Open the entry to see their reasons. Correct the text, or go back there. If you go back in another way, change a"
                     + " comment too."),
     CONFIG_RETRIED(
             Kind.CONFIG_REJECTED,
-            "Applications keep reading {dataId} in {groupName} since it changed, so their refresh probably fails. Such listeners"
-                    + " on one member: {retrying}.",
+            "Applications ({applications}) keep reading {dataId} in {groupName} of the namespace {namespaceId} since it changed,"
+                    + " so their refresh probably fails. Such listeners on one member: {retrying}.",
             "Find them with config listeners, and read their logs. Correct the text, or go back with config rollback,"
                     + " config gray stop or config delete --heal. If you go back in another way, change a comment too.",
             "Open the entry to find them, and read their logs. Correct the text, or go back there. If you go back in another way,"

@@ -13,7 +13,6 @@ import io.registry.server.net.ip.Spellings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -219,19 +218,18 @@ public final class ConfigListeners implements Consumer<RegistryEvent> {
                 : listener.view;
     }
 
-    /** Counts the listeners on this member that reject or retry the text that is due to them, by entry and state. */
-    public Map<ConfigKey, Map<ListenerState, Integer>> failures() {
+    /** Returns the listeners on this member that reject or retry the text that is due to them, by entry. */
+    public Map<ConfigKey, List<ConfigListenerView>> failures() {
         suspects.removeIf(listener -> listener.view.outcome().state() != ListenerState.REJECTED
                 && observed(listener).outcome().refresh() == ListenerOutcome.Refresh.QUIET);
-        Map<ConfigKey, Map<ListenerState, Integer>> failures = new LinkedHashMap<>();
+        Map<ConfigKey, List<ConfigListenerView>> failures = new LinkedHashMap<>();
         for (Listener listener : suspects) {
             ConfigListenerView view = observed(listener);
             ListenerState state = view.outcome().state();
             ConfigKey key = listener.named.key();
             if (state.isFailure()
                     && view.receivedMd5().equals(store.state().texts(key).md5(view.claims()))) {
-                failures.computeIfAbsent(key, same -> new EnumMap<>(ListenerState.class))
-                        .merge(state, 1, Integer::sum);
+                failures.computeIfAbsent(key, same -> new ArrayList<>()).add(view);
             }
         }
         return failures;

@@ -295,7 +295,8 @@ class ListenerStatesTest {
     void aRejectionCountsWhileItsTextIsDueAndItsClientIsConnected() {
         listen(A, publish(A), ListenerOutcome.reported("rejected", "why"));
         pass(3_600);
-        assertThat(listeners.failures()).isEqualTo(Map.of(A, Map.of(REJECTED, 1)));
+        assertThat(listeners.failures()).isEqualTo(Map.of(A, List.of(view(A))));
+        assertThat(outcome(A).state()).isEqualTo(REJECTED);
 
         String next = publish(A);
         assertThat(listeners.failures()).isEmpty();
