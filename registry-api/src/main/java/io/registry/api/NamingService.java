@@ -462,6 +462,11 @@ public interface NamingService extends AutoCloseable {
         return "";
     }
 
+    /** Returns the id of the client's namespace. Does not block. The default implementation returns an empty text. */
+    default String namespace() {
+        return "";
+    }
+
     /** Returns this client's metrics. Does not block, and works after {@link #close}. */
     ClientFigures figures();
 

@@ -195,7 +195,9 @@ final class DefaultNamingService implements NamingService {
         if (choice.size() == 0) {
             throw new RegistryException(
                     ErrorCode.INSTANCE_NOT_FOUND,
-                    "no healthy instance of " + service.groupedName() + " in " + clusters);
+                    "no healthy instance of " + service.groupedName()
+                            + (clusters.isEmpty() ? "" : " in clusters " + clusters) + " in namespace "
+                            + service.namespace());
         }
         if (!core.avoided().any()) {
             return draw(choice);
@@ -351,6 +353,11 @@ final class DefaultNamingService implements NamingService {
         return calls.isClosed()
                 ? new ClientStatus(ClientStatus.State.CLOSED, "", 0, 0, 0, 0, Map.of())
                 : core.status(this);
+    }
+
+    @Override
+    public String namespace() {
+        return options.namespace();
     }
 
     @Override

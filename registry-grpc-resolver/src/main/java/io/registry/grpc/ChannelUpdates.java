@@ -40,7 +40,7 @@ final class ChannelUpdates {
         return last == null ? Addresses.NONE : last;
     }
 
-    void publish(Addresses addresses, Outliers outliers) {
+    void publish(Addresses addresses, Outliers outliers, String namespace) {
         if (addresses.equals(last)) {
             return;
         }
@@ -60,7 +60,8 @@ final class ChannelUpdates {
             return;
         }
         String reason =
-                "no usable instance of " + target.describe() + (unusable.isEmpty() ? "" : ", not usable: " + unusable);
+                "no usable instance of " + target.describe() + (namespace.isEmpty() ? "" : " in namespace " + namespace)
+                        + (unusable.isEmpty() ? "" : ", not usable: " + unusable);
         if (!before.groups().isEmpty()) {
             dropConnections(reason);
         }

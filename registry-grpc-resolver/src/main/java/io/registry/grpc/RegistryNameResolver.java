@@ -46,6 +46,7 @@ final class RegistryNameResolver extends NameResolver {
     private final Executor offload;
     private volatile boolean over;
     private volatile Outliers outliers = Outliers.none();
+    private volatile String namespace = "";
 
     /** Completes when no call of {@code subscribeAsync} is pending. In ordered tasks only. */
     private CompletableFuture<Void> subscribing = CompletableFuture.allOf();
@@ -149,6 +150,7 @@ final class RegistryNameResolver extends NameResolver {
         }
         NamingService naming = source.open();
         outliers = Objects.requireNonNullElse(naming.outliers(target.service(), target.group()), outliers);
+        namespace = Objects.requireNonNullElse(naming.namespace(), "");
         // A listener receives no event for an initially empty service.
         naming.getAllInstancesAsync(target.service(), target.group())
                 .thenAccept(all -> inContext(() -> {
@@ -181,7 +183,7 @@ final class RegistryNameResolver extends NameResolver {
                 .thenAccept(addresses -> inContext(() -> {
                     if (number > published) {
                         published = number;
-                        channel.publish(addresses, outliers);
+                        channel.publish(addresses, outliers, namespace);
                     }
                     if (channel.current().hasUnknownHost()) {
                         refreshLater();

@@ -12,6 +12,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.util.ClassUtils;
 
@@ -23,6 +25,8 @@ import org.springframework.util.ClassUtils;
  * <p><b>Threading</b>: any thread; never blocks.
  */
 final class DiscoveredInstances {
+
+    private static final Logger log = LoggerFactory.getLogger(DiscoveredInstances.class);
 
     static final String WEIGHT = "registry.weight";
 
@@ -89,7 +93,11 @@ final class DiscoveredInstances {
         Conversion known = conversions.get(service);
         if (known == null || known.source() != all) {
             known = new Conversion(all, convert(service, all));
-            conversions.put(service, known);
+            Conversion before = conversions.put(service, known);
+            if (known.result().isEmpty() && (before == null || !before.result().isEmpty())) {
+                // Spring Cloud's own error names only the service.
+                log.warn("no usable instance: service={} group={} namespace={}", service, group, naming.namespace());
+            }
         }
         return known.result();
     }

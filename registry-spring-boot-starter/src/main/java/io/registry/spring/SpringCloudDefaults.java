@@ -2,6 +2,10 @@ package io.registry.spring;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
+import org.springframework.boot.logging.LogLevel;
+import org.springframework.boot.logging.LoggerConfiguration;
+import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.ConfigurableEnvironment;
@@ -18,6 +22,10 @@ public final class SpringCloudDefaults implements ApplicationContextInitializer<
 
     /** The client's cache is updated by push. The load balancer's cache would keep removed instances for up to 35 s. */
     private static final String LOAD_BALANCER_CACHE = "spring.cloud.loadbalancer.cache.enabled";
+
+    /** For each called service, it warns that there is no such cache, even if that is turned off. */
+    private static final String SUPPLIER_BUILDER =
+            "org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplierBuilder";
 
     /** The gateway enables this filter if it finds any gRPC classes, then fails to start without grpc-netty. */
     private static final String GATEWAY_GRPC = "spring.cloud.gateway.server.webflux.filter.json-to-grpc.enabled";
@@ -52,5 +60,17 @@ public final class SpringCloudDefaults implements ApplicationContextInitializer<
         }
         defaults.keySet().removeIf(environment::containsProperty);
         environment.getPropertySources().addLast(new MapPropertySource("registry", defaults));
+        if (!environment.getProperty(LOAD_BALANCER_CACHE, Boolean.class, true)
+                && ClassUtils.isPresent(SUPPLIER_BUILDER, context.getClassLoader())) {
+            silence(LoggingSystem.get(Objects.requireNonNull(context.getClassLoader())), SUPPLIER_BUILDER);
+        }
+    }
+
+    /** The levels of the environment are set by now, so a default property would come too late. */
+    private static void silence(LoggingSystem logging, String logger) {
+        LoggerConfiguration set = logging.getLoggerConfiguration(logger);
+        if (set == null || set.getConfiguredLevel() == null) {
+            logging.setLogLevel(logger, LogLevel.ERROR);
+        }
     }
 }

@@ -88,7 +88,9 @@ class EntryParserTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             ?group=A                 | data id: nothing (expected: 1 to 256 letters
-            a/b.yaml                 | data id: a/b.yaml (expected:
+            a/b/c.yaml               | registry:a/b/c.yaml: data id: b/c.yaml (expected:
+            /a.yaml                  | group: nothing (expected: 1 to 128 letters
+            A/a.yaml?group=B         | group: B (expected: the group either before the slash or as an option)
             a.yaml?password=secret   | registry:a.yaml: option: password (expected: group or refresh
             a.yaml?                  | option: nothing (expected:
             a.yaml?group             | group: nothing (expected: 1 to 128 letters
@@ -97,6 +99,14 @@ class EntryParserTest {
             """)
     void aBadLocationIsRejected(String text, String message) {
         assertThatThrownBy(() -> location(text)).hasMessageContaining(message).hasMessageNotContaining("secret");
+    }
+
+    @Test
+    void theNameOfALocationIsALocation() {
+        ImportLocation orders = location("orders.yaml?group=ORDERS");
+
+        assertThat(ImportLocation.parse(ConfigDataLocation.of(orders.name()))).isEqualTo(orders);
+        assertThat(location("ORDERS/orders.yaml?refresh=false").refresh()).isFalse();
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.registry.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.registry.junit.Registry;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.security.KeyStore;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -21,6 +23,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.diagnostics.FailureAnalysis;
+import org.springframework.boot.diagnostics.FailureAnalyzer;
+import org.springframework.core.io.support.SpringFactoriesLoader;
 
 /** A start that fails because of the login or of TLS says why. The registry requires a login, and TLS for gRPC. */
 @Tag("spring")
@@ -74,6 +79,28 @@ class StartMistakesIT {
                 .hasMessageContaining("cannot import registry:DEFAULT_GROUP/a.yaml")
                 .hasMessageContaining(cause)
                 .hasMessageNotContaining(password);
+    }
+
+    @Test
+    void springBootsReportOfAnAbsentEntryNamesTheNamespace() {
+        String[] arguments = arguments(
+                "127.0.0.1",
+                "server.pem",
+                PASSWORD,
+                "--spring.config.import=registry:ORDERS/a.yaml",
+                "--registry.client.namespace=prdo");
+
+        Throwable failure = catchThrowable(
+                () -> applications.start(WithImports.Application.class, WebApplicationType.NONE, arguments));
+
+        FailureAnalysis report = SpringFactoriesLoader.forDefaultResourceLocation()
+                .load(FailureAnalyzer.class, SpringFactoriesLoader.FailureHandler.handleMessage((text, cause) -> {}))
+                .stream()
+                .map(analyzer -> analyzer.analyze(failure))
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElseThrow();
+        assertThat(report.getDescription()).contains("registry:ORDERS/a.yaml does not exist in namespace prdo");
     }
 
     /** The optional import makes the client connect before the registration, which would not wait long for that. */

@@ -202,6 +202,8 @@ class AsyncCallTest {
         assertThat(failure(naming.registerInstanceAsync("s", GROUP, FIRST, Duration.ofSeconds(-1))))
                 .isEqualTo(ErrorCode.INVALID_PARAMETER);
         assertThat(failure(naming.selectOneHealthyInstanceAsync("s"))).isEqualTo(ErrorCode.INSTANCE_NOT_FOUND);
+        Throwable none = result(naming.selectOneHealthyInstanceAsync("s").handle((value, thrown) -> thrown));
+        assertThat(none).hasMessageEndingWith("no healthy instance of DEFAULT_GROUP@@s in namespace public");
         assertThat(naming.status().registrations()).isZero();
     }
 

@@ -21,17 +21,22 @@ public record ImportLocation(String dataId, String group, boolean refresh, boole
     private static final Pattern GROUP = Pattern.compile("[\\w.:-]{1,128}");
     private static final String CHARACTERS = " letters, digits, -, _, : and .";
 
-    /** Throws {@link IllegalArgumentException} if a name or an option is invalid. */
+    /** Takes the group as an option, or as in {@link #name}. Throws {@link IllegalArgumentException} if a name or an option is invalid. */
     public static ImportLocation parse(ConfigDataLocation location) {
         String[] parts = location.getNonPrefixedValue(PREFIX).strip().split("\\?", 2);
-        String dataId = parts[0];
+        int slash = parts[0].indexOf('/');
+        String dataId = parts[0].substring(slash + 1);
         if (!DATA_ID.matcher(dataId).matches()) {
-            throw invalid(dataId, "data id", dataId, "1 to 256" + CHARACTERS);
+            throw invalid(parts[0], "data id", dataId, "1 to 256" + CHARACTERS);
         }
         Map<String, String> options = parts.length == 1 ? Map.of() : options(dataId, parts[1]);
-        String group = options.getOrDefault("group", ServiceKey.DEFAULT_GROUP);
+        String group =
+                slash < 0 ? options.getOrDefault("group", ServiceKey.DEFAULT_GROUP) : parts[0].substring(0, slash);
+        if (slash >= 0 && options.containsKey("group")) {
+            throw invalid(parts[0], "group", options.get("group"), "the group either before the slash or as an option");
+        }
         if (!GROUP.matcher(group).matches()) {
-            throw invalid(dataId, "group", group, "1 to 128" + CHARACTERS);
+            throw invalid(parts[0], "group", group, "1 to 128" + CHARACTERS);
         }
         String refresh = options.getOrDefault("refresh", "true");
         if (!refresh.equals("true") && !refresh.equals("false")) {
