@@ -45,6 +45,17 @@
       <optional>true</optional>
     </dependency>
     <dependency>
+      <groupId>org.springframework.grpc</groupId>
+      <artifactId>spring-grpc-core</artifactId>
+      <optional>true</optional>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-core</artifactId>
       <optional>true</optional>
@@ -169,6 +180,8 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <forkCount>2</forkCount>
+          <!-- Its ahead-of-time processor needs the libraries that are excluded above. -->
+          <classpathDependencyExcludes>org.springframework.grpc:spring-grpc-core</classpathDependencyExcludes>
           <!-- Starts the longest classes first, so that the forks end together. -->
           <runOrder>reversealphabetical</runOrder>
           <systemPropertyVariables>

@@ -67,5 +67,23 @@
         </dependency>
       </dependencies>
     </profile>
+    <profile>
+      <id>grpc</id>
+      <dependencies>
+        <dependency>
+          <groupId>org.springframework.boot</groupId>
+          <artifactId>spring-boot-starter-grpc-server</artifactId>
+        </dependency>
+        <dependency>
+          <groupId>org.springframework.boot</groupId>
+          <artifactId>spring-boot-starter-grpc-client</artifactId>
+        </dependency>
+        <dependency>
+          <!-- The client brings it, and an application gets Spring Boot's version. -->
+          <groupId>io.grpc</groupId>
+          <artifactId>grpc-netty-shaded</artifactId>
+        </dependency>
+      </dependencies>
+    </profile>
   </profiles>
 </project>

@@ -3,6 +3,7 @@ package io.registry.grpc;
 import io.grpc.Attributes;
 import io.grpc.EquivalentAddressGroup;
 import io.registry.api.model.Instance;
+import io.registry.api.text.FrameworkKeys;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -13,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The distinct addresses of instances, in list order.
@@ -27,6 +29,10 @@ record Addresses(List<EquivalentAddressGroup> groups, List<String> unusable, Map
 
     private static final int PORT_MAX = 65_535;
 
+    /** The first one that an instance has counts. The last is that of grpc-spring's early versions. */
+    private static final List<String> PORT_KEYS =
+            List.of(RegistryNameResolverProvider.PORT, FrameworkKeys.GRPC_SPRING_PORT, "gRPC.port");
+
     /**
      * Converts instances to addresses. May block on DNS.
      *
@@ -37,11 +43,15 @@ record Addresses(List<EquivalentAddressGroup> groups, List<String> unusable, Map
         Map<SocketAddress, EquivalentAddressGroup> groups = new LinkedHashMap<>();
         List<String> unusable = new ArrayList<>();
         for (Instance instance : instances) {
-            int port = port(instance);
+            String key = PORT_KEYS.stream()
+                    .filter(instance.metadata()::containsKey)
+                    .findFirst()
+                    .orElse(RegistryNameResolverProvider.PORT);
+            String named = instance.metadata().get(key);
+            int port = port(instance, named);
             if (port < 1) {
-                String named = instance.metadata().get(RegistryNameResolverProvider.PORT);
                 unusable.add(instance.address()
-                        + (named == null ? "" : " with " + RegistryNameResolverProvider.PORT + " " + named)
+                        + (named == null ? "" : " with " + key + " " + named)
                         + " (expected: 1.." + PORT_MAX + ")");
                 continue;
             }
@@ -83,8 +93,7 @@ record Addresses(List<EquivalentAddressGroup> groups, List<String> unusable, Map
     }
 
     /** Returns the gRPC port, or a non-positive number if it is invalid. */
-    private static int port(Instance instance) {
-        String text = instance.metadata().get(RegistryNameResolverProvider.PORT);
+    private static int port(Instance instance, @Nullable String text) {
         try {
             int port = text == null ? instance.port() : Integer.parseInt(text.strip());
             return port <= PORT_MAX ? port : 0;

@@ -9,6 +9,7 @@ import io.registry.api.ClientStatus;
 import io.registry.api.NamingService;
 import io.registry.api.error.RegistryException;
 import io.registry.api.model.Instance;
+import io.registry.api.text.FrameworkKeys;
 import io.registry.client.RegistryClient;
 import java.net.URI;
 import org.jspecify.annotations.Nullable;
@@ -33,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Weights</b> count with the policy of {@link WeightedBalancerProvider}. gRPC's own policies ignore them.
  *
- * <p><b>Ports</b>: the one of the instance, or the one that its metadata give as {@value #PORT}. An instance with a
- * malformed one is left out.
+ * <p><b>Ports</b>: the one of the instance, or the one that its metadata give as {@value #PORT} or, like
+ * grpc-spring, as {@code gRPC_port}. An instance with a malformed one is left out.
  *
  * <p><b>No instances</b>: calls fail with {@code UNAVAILABLE} and a message that names the service. Wait-for-ready
  * calls wait instead. Running calls finish.
@@ -47,7 +48,7 @@ import org.jspecify.annotations.Nullable;
 public final class RegistryNameResolverProvider extends NameResolverProvider {
 
     /** The metadata key for an instance's gRPC port, 1..65535. */
-    public static final String PORT = "grpc.port";
+    public static final String PORT = FrameworkKeys.GRPC_PORT;
 
     /** The instance of an address, for load balancers: its metadata, weight and cluster. */
     @EquivalentAddressGroup.Attr

@@ -35,6 +35,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("sdk")
 class ResolverIT {
@@ -200,7 +202,8 @@ class ResolverIT {
 
         assertThatThrownBy(() -> call(channel)).isInstanceOfSatisfying(StatusRuntimeException.class, e -> {
             assertThat(e.getStatus().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
-            assertThat(e.getStatus().getDescription()).contains("no usable instance of DEFAULT_GROUP@@" + service);
+            assertThat(e.getStatus().getDescription())
+                    .contains("no usable instance of DEFAULT_GROUP@@" + service + " in namespace public");
         });
 
         provider.registerInstance(service, "127.0.0.1", greeter("a").port());
@@ -229,12 +232,13 @@ class ResolverIT {
         awaitAnswers(channel, "b");
     }
 
-    @Test
-    void thePortOfGrpcIsTakenFromTheMetadata() {
+    @ParameterizedTest
+    @ValueSource(strings = {"grpc.port", "gRPC_port", "gRPC.port"})
+    void thePortOfGrpcIsTakenFromTheMetadata(String key) {
         provider.registerInstance(
                 service,
                 Instance.builder("127.0.0.1", 1)
-                        .metadata("grpc.port", Integer.toString(greeter("a").port()))
+                        .metadata(key, Integer.toString(greeter("a").port()))
                         .build());
 
         assertThat(call(channel("registry:///" + service))).isEqualTo("a");

@@ -234,11 +234,8 @@ final class ClientSettings {
 
     /** Operators know an application by the address that it registers, and name that one in a gray release. */
     private void clientAddress() {
-        String registered =
-                binder.bind("registry.registration.ip", String.class).orElse("").strip();
-        if (!registered.isEmpty()
-                && synonyms(CLIENT_IP).allMatch(name -> value(name).isEmpty() && System.getProperty(name) == null)) {
-            merged.put(CLIENT_IP, registered);
+        if (synonyms(CLIENT_IP).allMatch(name -> value(name).isEmpty() && System.getProperty(name) == null)) {
+            OwnAddress.foresee(binder, servers()).ifPresent(address -> merged.put(CLIENT_IP, address));
         }
     }
 

@@ -7,6 +7,9 @@ import io.registry.api.error.RegistryException;
 import io.registry.api.model.Departure;
 import io.registry.api.model.Instance;
 import io.registry.api.model.PreservedMetadata;
+import io.registry.api.text.FrameworkKeys;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -24,7 +27,7 @@ import org.springframework.context.ApplicationListener;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Registers the application after its web server starts, and deregisters it before the web server stops, so that
+ * Registers the application after its web and gRPC servers start, and deregisters it before they stop, so that
  * consumers never call a closed port. With {@code follow-readiness}, it is registered only while it is also ready.
  * Once it has been ready, it registers as sick whenever a {@link ReadinessWatch} says so.
  *
@@ -50,6 +53,9 @@ public final class Registration
     private final String group;
     private final String servers;
     private final ReentrantLock lock = new ReentrantLock();
+
+    /** Where the application's gRPC server listens, once it has started. */
+    private volatile @Nullable InetSocketAddress grpc;
 
     /** Set from a start to the next stop. */
     private volatile @Nullable Instance own;
@@ -124,7 +130,7 @@ public final class Registration
             return null;
         }
         if (own == null) {
-            return "the application has not started, or has no web server and no registry.registration.port";
+            return "the application has not started, or has no web or gRPC server and no registry.registration.port";
         }
         if (failure == null) {
             return "the application is not ready, and registry.registration.follow-readiness is set";
@@ -132,6 +138,10 @@ public final class Registration
         return status.refused().isEmpty()
                 ? failure
                 : String.join("; ", new TreeSet<>(status.refused().values()));
+    }
+
+    void grpcListensOn(InetSocketAddress socket) {
+        grpc = socket;
     }
 
     @Override
@@ -144,13 +154,13 @@ public final class Registration
     }
 
     private void begin() {
-        int port = settings.port() > 0 ? settings.port() : webServers.port();
+        int port = port();
         if (port <= 0) {
             if (webServers.areExternal()) {
                 log.warn(
                         "not registered: the port of the servlet container is unknown; set registry.registration.port");
             } else {
-                log.info("not registered: there is no web server, and registry.registration.port is not set");
+                log.info("not registered: there is no web or gRPC server, and registry.registration.port is not set");
             }
             return;
         }
@@ -160,8 +170,10 @@ public final class Registration
         }
         refusePlaceholders();
         Map<String, String> metadata = webServers.describe(settings.metadata());
+        String ip = settings.ip().isBlank() ? ownAddress(port) : settings.ip();
+        describeGrpc(metadata, ip, port);
         customizer.accept(metadata);
-        Instance instance = Instance.builder(settings.ip().isBlank() ? ownAddress(port) : settings.ip(), port)
+        Instance instance = Instance.builder(ip, port)
                 .cluster(settings.cluster())
                 .weight(settings.weight())
                 .metadata(metadata)
@@ -173,6 +185,40 @@ public final class Registration
         }
         own = instance;
         watchIfDue();
+    }
+
+    /** Returns a non-positive number if there is nothing to register. */
+    private int port() {
+        InetSocketAddress socket = grpc;
+        if (settings.port() > 0) {
+            return settings.port();
+        }
+        return socket == null || webServers.port() > 0 || webServers.areExternal()
+                ? webServers.port()
+                : socket.getPort();
+    }
+
+    /** Existing entries take precedence. A port of neither server is a mapped one, so the gRPC port may be mapped too. */
+    private void describeGrpc(Map<String, String> metadata, String ip, int port) {
+        InetSocketAddress socket = grpc;
+        if (socket == null || (port != socket.getPort() && port != webServers.port() && !webServers.areExternal())) {
+            return;
+        }
+        String published = metadata.computeIfAbsent(
+                FrameworkKeys.GRPC_PORT,
+                key -> metadata.getOrDefault(FrameworkKeys.GRPC_SPRING_PORT, Integer.toString(socket.getPort())));
+        metadata.putIfAbsent(FrameworkKeys.GRPC_SPRING_PORT, published);
+        if (port == socket.getPort()) {
+            metadata.putIfAbsent(FrameworkKeys.GRPC_ONLY, "true");
+        } else if (settings.ip().isBlank()
+                && !socket.getAddress().isAnyLocalAddress()
+                && !OwnAddress.text(socket.getAddress()).equals(ip)) {
+            log.warn(
+                    "consumers cannot reach the gRPC server at the registered address; bind both servers to the same one:"
+                            + " registered={} grpc={}",
+                    ip,
+                    OwnAddress.text(socket.getAddress()));
+        }
     }
 
     private void watchIfDue() {
@@ -358,11 +404,13 @@ public final class Registration
         }
     }
 
-    /** The web server's address says nothing about another port. */
+    /** A server's address says nothing about another port. */
     private String ownAddress(int port) {
+        InetSocketAddress socket = grpc;
+        InetAddress ofGrpc = socket != null && port == socket.getPort() ? socket.getAddress() : null;
         String connected = Connection.server(naming);
         return OwnAddress.choose(
-                port == webServers.port() ? webServers.address() : null, connected.isEmpty() ? servers : connected);
+                port == webServers.port() ? webServers.address() : ofGrpc, connected.isEmpty() ? servers : connected);
     }
 
     /** Shows the instance to consumers or hides it, until the next start. In an outage it takes effect later. */

@@ -12,7 +12,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.ImportRuntimeHints;
 import org.springframework.core.env.Environment;
 
-/** Registers the application, with the port of its web server if it has one. */
+/** Registers the application, with the port of its web or gRPC server if it has one. */
 @AutoConfiguration(after = RegistryClientAutoConfiguration.class)
 @ConditionalOnBean(NamingService.class)
 @ConditionalOnProperty(

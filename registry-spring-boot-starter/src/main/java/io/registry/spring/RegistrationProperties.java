@@ -14,7 +14,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param group Group. If empty, the client's group.
  * @param cluster Cluster name. If empty, DEFAULT.
  * @param ip Address to register. If empty, a specific server.address, else the address that reaches the registry.
- * @param port Port to register. If 0, the web server's port.
+ * @param port Port to register. If 0, the web server's port, or else the gRPC server's.
  * @param weight Weight, 0 to 10,000.
  * @param metadata Metadata for consumers.
  * @param leaveTimeout How long shutdown waits for consumers to acknowledge the deregistration, capped at 60 s.

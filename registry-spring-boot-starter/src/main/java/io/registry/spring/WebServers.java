@@ -35,19 +35,18 @@ final class WebServers {
 
     /** Whether the application serves through a server that it has not started, as a WAR does. */
     boolean areExternal() {
-        return port() <= 0
-                && environment.getProperty("server.port", Integer.class, 0) >= 0
-                && environment instanceof ConfigurableEnvironment sources
+        return port() <= 0 && environment.getProperty("server.port", Integer.class, 0) >= 0 && hasServlets();
+    }
+
+    private boolean hasServlets() {
+        return environment instanceof ConfigurableEnvironment sources
                 && sources.getPropertySources().contains("servletContextInitParams");
     }
 
-    /** Returns the only address on which the main server listens, or null if it listens on all. */
+    /** Returns the address on which the main server listens, if one is set. */
     @Nullable
     InetAddress address() {
-        InetAddress bound = Binder.get(environment)
-                .bind("server.address", InetAddress.class)
-                .orElse(null);
-        return bound == null || bound.isAnyLocalAddress() ? null : bound;
+        return Binder.get(environment).bind("server.address", InetAddress.class).orElse(null);
     }
 
     /** Adds Spring Cloud's metadata for TLS and non-default management endpoints. Existing entries take precedence. */
@@ -61,12 +60,21 @@ final class WebServers {
         if (apart) {
             all.putIfAbsent("management.port", Integer.toString(management));
         }
-        String path = environment.getProperty(apart ? "management.server.base-path" : "server.servlet.context-path", "")
+        String path = (apart ? environment.getProperty("management.server.base-path", "") : basePath())
                 + environment.getProperty("management.endpoints.web.base-path", ACTUATOR);
         if (!path.equals(ACTUATOR)) {
             all.putIfAbsent("management.context-path", path);
         }
         return all;
+    }
+
+    /** Each kind of server ignores the other's setting. WebFlux adds a missing slash, and drops one at the end. */
+    private String basePath() {
+        if (hasServlets()) {
+            return environment.getProperty("server.servlet.context-path", "");
+        }
+        String path = environment.getProperty("spring.webflux.base-path", "").strip();
+        return (path.startsWith("/") ? path : "/" + path).replaceFirst("/$", "");
     }
 
     private boolean speaksTls() {

@@ -50,7 +50,11 @@ class ClientSettingsTest {
 
     @Test
     void unsetAndBlankSettingsKeepTheClientsDefaults() {
-        assertThat(new TreeMap<>(properties("endpoint= tls.trust= cache.directory=")))
+        TreeMap<Object, Object> all = new TreeMap<>(properties("endpoint= tls.trust= cache.directory="));
+        // A machine with several networks has it.
+        all.remove("registry.client-ip");
+
+        assertThat(all)
                 .hasToString(
                         "{namespace=public, namingLoadCacheAtStart=true, password=, project.name=orders, serverAddr=127.0.0.1:8848, username=}");
     }
@@ -64,6 +68,19 @@ class ClientSettingsTest {
                 .containsEntry("registry.client-ip", "127.0.0.5");
         assertThat(properties(contexts.start(new StubClient(), registered, other)))
                 .doesNotContainKey("registry.client-ip");
+    }
+
+    @Test
+    void theAddressOfTheServerThatIsRegisteredIsDeclared() {
+        String web = "server.address=127.0.0.5";
+        String grpc = "spring.grpc.server.address=127.0.0.6";
+
+        assertThat(properties(contexts.start(new StubClient(), web, grpc)))
+                .containsEntry("registry.client-ip", "127.0.0.5");
+        assertThat(properties(contexts.start(new StubClient(), web, grpc, "spring.main.web-application-type=none")))
+                .containsEntry("registry.client-ip", "127.0.0.6");
+        assertThat(properties(contexts.start(new StubClient(), "server.address=0.0.0.0")))
+                .doesNotContainEntry("registry.client-ip", "0.0.0.0");
     }
 
     @Test

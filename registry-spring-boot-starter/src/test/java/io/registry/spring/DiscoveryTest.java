@@ -175,6 +175,29 @@ class DiscoveryTest {
     }
 
     @Test
+    void aPortThatServesOnlyGrpcIsFoundOnlyWhileNoWebPortIsListed() {
+        ConfigurableApplicationContext context = contexts.start(client);
+        Instance grpc = Instance.builder("127.0.0.2", 9090)
+                .metadata("grpc.only", "true")
+                .build();
+
+        assertThat(ports(context, grpc, Instance.of("127.0.0.3", 8080))).containsExactly(8080);
+        assertThat(ports(context, grpc)).containsExactly(9090);
+    }
+
+    @Test
+    void anEmptyListIsLoggedOnceWithItsNamespace() {
+        client.on("namespace", arguments -> "prdo");
+        ConfigurableApplicationContext context = contexts.start(client);
+
+        assertThat(ports(context)).isEmpty();
+        assertThat(ports(context)).isEmpty();
+
+        assertThat(logs.with("no usable instance"))
+                .containsExactly("WARN no usable instance: service=stock group=DEFAULT_GROUP namespace=prdo");
+    }
+
+    @Test
     void whenTheLastWebPortLeavesOnlyAProtocolThatServesHttpTakesItsPlace() {
         ConfigurableApplicationContext context = contexts.start(client);
         assertThat(ports(context, Instance.of("127.0.0.2", 8080))).containsExactly(8080);

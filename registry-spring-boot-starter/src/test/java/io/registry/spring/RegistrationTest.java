@@ -249,6 +249,13 @@ class RegistrationTest {
         assertThat(OwnAddress.suits(InetAddress.getByName(bound), servers)).isEqualTo(suits);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"/shop", "shop", "/shop/"})
+    void theActuatorIsBelowTheBasePathOfWebFlux(String path) {
+        assertThat(instance(start("spring.webflux.base-path=" + path)).metadata())
+                .isEqualTo(Map.of("management.context-path", "/shop/actuator"));
+    }
+
     @Test
     void customizersEditTheMetadataInTheirOrder() {
         ConfigurableApplicationContext context = contexts.start(

@@ -17,7 +17,21 @@ public final class FrameworkKeys {
     /** Dubbo's checksum of what an application exports. */
     public static final String DUBBO_REVISION = "dubbo.metadata.revision";
 
+    /** The port of an instance's gRPC server. */
+    public static final String GRPC_PORT = "grpc.port";
+
+    /** The same, as grpc-spring writes and reads it. */
+    public static final String GRPC_SPRING_PORT = "gRPC_port";
+
+    /** The starter sets it if it registers the port of a gRPC server, which serves nothing else. */
+    public static final String GRPC_ONLY = "grpc.only";
+
     private FrameworkKeys() {}
+
+    /** Returns whether a listed instance is the port of a gRPC server, which no web server shares. */
+    public static boolean showOnlyGrpc(Map<String, String> metadata) {
+        return "true".equals(metadata.get(GRPC_ONLY));
+    }
 
     /** Returns whether Dubbo has registered the address under the name of its application. */
     public static boolean showDubbo(Map<String, String> metadata) {

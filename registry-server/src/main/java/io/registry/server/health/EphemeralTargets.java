@@ -2,6 +2,7 @@ package io.registry.server.health;
 
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
+import io.registry.api.text.FrameworkKeys;
 import io.registry.server.core.client.MirrorIds;
 import io.registry.server.core.model.Dubbo;
 import io.registry.server.core.model.naming.CheckRule;
@@ -30,7 +31,15 @@ final class EphemeralTargets {
     static HealthProbe.@Nullable Target of(CheckRule rule, ServiceKey service, Instance instance) {
         return !rule.probes() || MirrorIds.isCopy(instance) || Dubbo.isConsumerRecord(service)
                 ? null
-                : new HealthProbe.Target(instance.ip(), port(rule, instance), rule.check(), TIMEOUT);
+                : new HealthProbe.Target(instance.ip(), port(rule, instance), check(rule, instance), TIMEOUT);
+    }
+
+    /** A gRPC server answers no request of HTTP/1.1, and logs each as a failed connection. */
+    private static HealthCheck check(CheckRule rule, Instance instance) {
+        boolean onlyGrpc = rule.port() == CheckRule.REGISTERED_PORT
+                && FrameworkKeys.showOnlyGrpc(instance.metadata())
+                && !instance.metadata().containsKey(MANAGEMENT_PORT);
+        return onlyGrpc ? HealthCheck.TCP : rule.check();
     }
 
     private static int port(CheckRule rule, Instance instance) {

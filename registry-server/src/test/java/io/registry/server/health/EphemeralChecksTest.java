@@ -355,6 +355,20 @@ class EphemeralChecksTest {
                 .containsOnly("HTTP 1", "TCP 22222");
     }
 
+    @Test
+    void aPortThatServesOnlyGrpcIsOnlyConnectedTo() {
+        core.operators.checks().put(orders, READY);
+        Instance.Builder grpc = Instance.builder(A, 9090).metadata("grpc.only", "true");
+        Instance.Builder managed = Instance.builder(A, 9091).metadata("grpc.only", "true");
+
+        register("a", orders, grpc.build());
+        register("b", orders, managed.metadata("management.port", "8081").build());
+        pass(3);
+
+        assertThat(asked.stream().map(each -> each.check().type() + " " + each.port()))
+                .containsOnly("TCP 9090", "HTTP 8081");
+    }
+
     @ParameterizedTest
     @CsvSource({"8081, 8081", "127.0.0.9:81, -1", "81/admin, -1", "99999999999, -1", "'', -1"})
     void theManagementPortChoosesOnlyAPort(String metadata, int port) {
