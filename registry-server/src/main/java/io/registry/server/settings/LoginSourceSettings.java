@@ -39,6 +39,10 @@ public record LoginSourceSettings(
     static final String OIDC = "registry.access.oidc.";
     static final String GROUP_ROLES = "registry.access.group-roles";
 
+    /** Most directories lack an index for one of the last two attributes, and would examine every entry without its class. */
+    private static final String GROUP_FILTER = "(|(member={0})"
+            + "(&(objectClass=groupOfUniqueNames)(uniqueMember={0}))(&(objectClass=posixGroup)(memberUid={1})))";
+
     /** One item of the list, whose commas may stand in quotes. */
     private static final Pattern ITEM = Pattern.compile("(?:\"[^\"]*\"|[^,\\uff0c])++");
 
@@ -119,7 +123,7 @@ public record LoginSourceSettings(
                 attribute,
                 settings.text(LDAP + "user-filter", "(" + attribute + "={0})"),
                 dn(settings, LDAP + "group-base"),
-                settings.text(LDAP + "group-filter", "(|(member={0})(uniqueMember={0})(memberUid={1}))"),
+                settings.text(LDAP + "group-filter", GROUP_FILTER),
                 timeout(settings, LDAP));
         if (urls.isEmpty()) {
             doubtAll(settings, LDAP, "url");

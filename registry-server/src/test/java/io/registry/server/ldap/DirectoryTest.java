@@ -378,6 +378,7 @@ class DirectoryTest {
             assertThat(client(url(plain)).test(null, null))
                     .as(Files.readString(files.resolve("slapd.log")))
                     .allMatch(LdapConnection.Step::ok);
+            client(url(plain)).probe();
             for (String url : named) {
                 Directory client = client(url, "start-tls=true", "trust-certificate=" + authority);
                 LoginSource.User user = alice(client);

@@ -174,7 +174,9 @@ class RegistryPropertiesTest {
         expected.put("registry.access.ldap.base", "");
         expected.put("registry.access.ldap.user-filter", "(uid={0})");
         expected.put("registry.access.ldap.group-base", "");
-        expected.put("registry.access.ldap.group-filter", "(|(member={0})(uniqueMember={0})(memberUid={1}))");
+        expected.put(
+                "registry.access.ldap.group-filter",
+                "(|(member={0})(&(objectClass=groupOfUniqueNames)(uniqueMember={0}))(&(objectClass=posixGroup)(memberUid={1})))");
         expected.put("registry.access.ldap.timeout", "3s");
         expected.put("registry.access.oidc.issuer", "");
         expected.put("registry.access.oidc.client-id", "");
