@@ -57,7 +57,7 @@ public final class BcryptPasswords implements Passwords {
         return limit.run(() -> encoder.matches(fits ? password : PLACEHOLDER, hash) && fits);
     }
 
-    private static RegistryException overloaded() {
+    public static RegistryException overloaded() {
         return new RegistryException(ErrorCode.OVERLOADED, "too many logins are in progress, please try again later!");
     }
 }

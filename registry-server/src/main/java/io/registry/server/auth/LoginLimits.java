@@ -91,7 +91,7 @@ final class LoginLimits {
         known.put(caller.both(), true);
     }
 
-    private boolean isKnown(Caller caller) {
+    boolean isKnown(Caller caller) {
         return known.getIfPresent(caller.both()) != null;
     }
 

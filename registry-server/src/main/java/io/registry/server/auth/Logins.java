@@ -136,6 +136,15 @@ public final class Logins implements Authenticator {
         return account(user, password, new Credentials(null, user, password, address), true);
     }
 
+    /**
+     * Returns whether a login would be a local user's first from that network. The password plays no part, or a right one
+     * could be told by its passing the queue. Logins at a source stay out of that queue, because the source may hang.
+     */
+    public boolean isFirst(String user, String address) {
+        return (external.passwordSource() == null || present(user) != null)
+                && !limits.isKnown(new Caller(CallerNetworks.of(address), truncate(user)));
+    }
+
     private @Nullable Account account(String user, String password, Credentials call, boolean fresh) {
         String address = call.address();
         Caller caller = new Caller(CallerNetworks.of(address), truncate(user));
@@ -214,20 +223,27 @@ public final class Logins implements Authenticator {
     }
 
     /**
-     * Checks a password and caches the result. Only the right password gets its attempts back: a caller whose
-     * comparison is refused has still learned that the password is not the verified one.
+     * Checks a password and caches the result. A refused comparison costs no attempt, unless the user has a verified
+     * password: then the caller has learned that this one is not it.
      */
     private boolean compare(String user, String password, Caller caller, String digest) {
         Account account = present(user);
         String hash = hash(account);
         String guess = caller.network() + " " + digest;
-        Charge attempt = hash.equals(charged.getIfPresent(guess)) ? Charge.NONE : limits.takeAttempt(caller);
+        boolean paid = hash.equals(charged.getIfPresent(guess));
+        Charge attempt = paid ? Charge.NONE : limits.takeAttempt(caller);
         charged.put(guess, hash);
 
         Charge comparison = limits.takeComparison(caller);
         boolean wrong = false;
         try {
             wrong = !passwords.matches(password, hash) || account == null;
+        } catch (RegistryException refused) {
+            if (!paid && !verified.asMap().containsValue(hash)) {
+                charged.invalidate(guess);
+                attempt.refund();
+            }
+            throw refused;
         } finally {
             if (!wrong) {
                 comparison.refund();

@@ -14,14 +14,17 @@ public enum Cost {
     /** A small call that probes, logins and drains need. It does not wait behind the other calls of its caller. */
     URGENT,
 
+    /** A login that probably needs a slow comparison of its password. */
+    FIRST_LOGIN,
+
     /** A scan that a drain needs, or the console at its start. */
     URGENT_SCAN;
 
     public boolean isScan() {
-        return this != SMALL && this != URGENT;
+        return this == SCAN || this == SCAN_ACROSS_MEMBERS || this == URGENT_SCAN;
     }
 
     public boolean isUrgent() {
-        return this == URGENT || this == URGENT_SCAN;
+        return this == URGENT || this == FIRST_LOGIN || this == URGENT_SCAN;
     }
 }

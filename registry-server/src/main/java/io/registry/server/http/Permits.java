@@ -2,6 +2,7 @@ package io.registry.server.http;
 
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
+import io.registry.server.auth.BcryptPasswords;
 import io.registry.server.concurrent.FairLimit;
 import io.registry.server.core.event.Origin;
 import io.registry.server.core.model.Fault;
@@ -40,6 +41,12 @@ public final class Permits {
     /** A cold start behind one proxy needs long. */
     private static final Duration THREAD_WAIT = Duration.ofSeconds(10);
 
+    /** So few that they fit the queue of the password checks, and the attempts that an address is charged in advance. */
+    private static final int LOGINS = 8;
+
+    /** One processor compares some hundred passwords in this time. */
+    private static final Duration LOGIN_WAIT = Duration.ofSeconds(30);
+
     /** Tomcat's buffers for a connection with an open request. */
     private static final int REQUEST_BYTES = 84 * 1024;
 
@@ -73,6 +80,7 @@ public final class Permits {
         for (Cost cost : Cost.values()) {
             limits.put(cost, cost.isScan() ? new FairLimit(scansMax, 0) : new FairLimit(THREADS, THREADS_ASSURED));
         }
+        limits.put(Cost.FIRST_LOGIN, new FairLimit(LOGINS, 0));
     }
 
     /** Returns a permit that is granted, refused or waiting. Close it in any case. */
@@ -142,9 +150,9 @@ public final class Permits {
                 return;
             }
             long began = nanos.getAsLong();
+            Duration wait = cost == Cost.FIRST_LOGIN ? LOGIN_WAIT : cost.isScan() ? SCAN_WAIT : THREAD_WAIT;
             var unused = turn.granted()
-                    .completeOnTimeout(
-                            false, (cost.isScan() ? SCAN_WAIT : THREAD_WAIT).toMillis(), TimeUnit.MILLISECONDS)
+                    .completeOnTimeout(false, wait.toMillis(), TimeUnit.MILLISECONDS)
                     .thenAccept(granted -> {
                         if (granted && ownCalls() > 0) {
                             heldBack.waited(caller, work(), nanos.getAsLong() - began);
@@ -155,6 +163,9 @@ public final class Permits {
 
         private RegistryException refuse() {
             close();
+            if (cost == Cost.FIRST_LOGIN) {
+                return BcryptPasswords.overloaded();
+            }
             if (ownCalls() == 0) {
                 return Fault.SCANS_BUSY.error(
                         ErrorCode.OVER_LIMIT,

@@ -203,6 +203,27 @@ class LoginsTest {
         assertThat(logins.account("nacos", RIGHT, "10.0.0.1")).isNotNull();
     }
 
+    @Test
+    void refusedComparisonsOfManyUsersCostTheirAddressNothingAndGiveNoFreeGuess() {
+        passwords.overloaded = true;
+        for (int i = 0; i < 150; i++) {
+            String user = "app" + i;
+            String guess = "guess" + i;
+            store.apply(new AccountCommand.PutUser(user, passwords.hash(user), null));
+            assertThatThrownBy(() -> logins.account(user, user, "10.0.0.1")).hasMessage("too many");
+            assertThatThrownBy(() -> logins.account("nacos", guess, "10.0.0.1")).hasMessage("too many");
+        }
+        passwords.overloaded = false;
+
+        for (int i = 0; i < 150; i++) {
+            assertThat(logins.account("app" + i, "app" + i, "10.0.0.1")).isNotNull();
+        }
+        for (int i = 0; i < 10; i++) {
+            assertThat(logins.account("nacos", "guess" + i, "10.0.0.1")).isNull();
+        }
+        assertRefused("nacos", "guess10", "10.0.0.1");
+    }
+
     /** An address that has no attempt left takes none of those that a name has. */
     @Test
     void anAddressThatHasToWaitDelaysNoOther() {

@@ -132,7 +132,8 @@ class CostTest {
         "GET, /v3/admin/ns/consumers, ip=127.0.0.7&verdict=true&pageSize=500, URGENT_SCAN",
         "GET, /v3/admin/ns/consumers, zone=a&verdict=true, URGENT_SCAN",
         "GET, /v3/admin/ns/drain/preview, network=127.1.0.0/16, URGENT_SCAN",
-        "POST, /v1/auth/login, '', URGENT"
+        "POST, /v1/auth/login, '', URGENT",
+        "POST, /v1/auth/login, username=newcomer, FIRST_LOGIN"
     })
     void parametersChooseTheCost(String method, String path, String query, Cost expected) {
         assertThat(cost(Objects.requireNonNull(routes.find(method, path)), query))

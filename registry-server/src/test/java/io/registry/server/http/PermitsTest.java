@@ -66,6 +66,20 @@ class PermitsTest {
     }
 
     @Test
+    void aBurstOfFirstLoginsRunsAFewAtATimeAndLeavesRoomForOthers() {
+        List<Permit> burst = request(150, Cost.FIRST_LOGIN, POLLER);
+
+        assertThat(burst).filteredOn(PermitsTest::runs).hasSize(4);
+        try (Permit other = permits.request(Cost.FIRST_LOGIN, OTHER, 0)) {
+            assertThat(runs(other)).isTrue();
+        }
+        for (Permit login : burst) {
+            assertThat(runs(login)).isTrue();
+            login.close();
+        }
+    }
+
+    @Test
     void noKindWaitsForAnotherEvenOfTheSameCaller() {
         for (Cost cost : Cost.values()) {
             assertThat(runs(request(300, cost, POLLER).get(0))).as("%s", cost).isTrue();

@@ -73,7 +73,13 @@ final class LoginRoutes {
     private Operation loginOperation() {
         return Operation.of("Exchanges a name and password for a token.", this::login)
                 .params(USER, PASSWORD)
+                .costing(this::cost)
                 .returnsBare(Login.class);
+    }
+
+    private Cost cost(HttpCall call) {
+        String user = call.params().raw("username");
+        return user != null && logins.isFirst(user, call.address().proven()) ? Cost.FIRST_LOGIN : Cost.URGENT;
     }
 
     private Response login(HttpCall call) {

@@ -428,8 +428,8 @@ public final class ApiServlet extends HttpServlet {
             }
             throw e;
         } finally {
-            // A write can wait for its reader. That takes a thread, but must not hold up the scans of others.
-            if (cost.isScan()) {
+            // A write can wait for its reader. That takes a thread, but must not hold up the scans or logins of others.
+            if (cost.isScan() || cost == Cost.FIRST_LOGIN) {
                 permit.close();
             }
         }
