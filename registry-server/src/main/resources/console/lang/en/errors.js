@@ -134,6 +134,8 @@ export default {
     'A token of a user of the company login lasts at most {days} days. Give a pipeline a local user.',
   'error.no-token': 'This token does not exist, or no longer.',
   'error.tokens-remain': 'API tokens that this user created for others remain: {tokens}.',
+  'error.jwts-may-remain':
+    'If the provider gives their JWTs another subject than their sign-in, those work until they expire. Delete such a user too when the audit log names one.',
   'error.similar-users': 'Users with a similar name remain: {users}.',
   'error.keys-fixed': 'The keys are set in registry.access.token-keys. Put a new one at its start, on each member.',
   'error.not-finalized': 'This needs a finished upgrade. Upgrade all members, then run "registry upgrade finalize".',

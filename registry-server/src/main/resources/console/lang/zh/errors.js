@@ -121,6 +121,8 @@ export default {
   'error.token-too-long': '公司登录用户的令牌有效期最长 {days} 天。流水线请使用本地用户。',
   'error.no-token': '该令牌不存在，可能已被吊销。',
   'error.tokens-remain': '该用户为他人创建的 API 令牌仍然有效：{tokens}。',
+  'error.jwts-may-remain':
+    '如果身份提供方在其 JWT 中使用与登录时不同的 subject，这些 JWT 在过期前仍然有效。若审计日志中出现这样的用户，请一并删除。',
   'error.similar-users': '仍存在名称相近的用户：{users}。',
   'error.keys-fixed': '密钥由 registry.access.token-keys 指定。请在每个节点上把新密钥加到该配置的最前面。',
   'error.not-finalized': '该操作需要先完成升级。请升级所有节点，然后执行 registry upgrade finalize。',

@@ -153,7 +153,7 @@ public final class AccessPolicy {
         Principal.Token used = caller.token();
         if (used == null) {
             Principal.Proof proof = caller.proof();
-            return proof != null && proof.roles() != null && accounts().isJwtRevoked(proof.id(), proof.issuedMillis());
+            return proof != null && proof.roles() != null && accounts().isJwtRevoked(proof.ids(), proof.issuedMillis());
         }
         ApiToken token = accounts().tokens().get(used.id());
         return token == null || token.isExpired(wallMillis.getAsLong());

@@ -10,6 +10,7 @@ import io.registry.server.core.event.Origin;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.model.account.Account;
 import io.registry.server.core.model.account.Accounts;
+import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.core.persistent.PersistentStore;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
@@ -64,7 +65,16 @@ public final class ExternalLogins implements SourceRules {
             String token, LoginSource.Bearer bearer, WeakReference<Accounts> accounts, Identity identity) {}
 
     /** The bearer of a JWT, with the name that it has here. */
-    record Subject(String id, String login, String name, Set<String> roles, long issuedMillis) {}
+    record Subject(
+            String id, String alias, String sub, String login, String name, Set<String> roles, long issuedMillis) {
+
+        List<String> ids() {
+            return Stream.of(id, alias, sub)
+                    .filter(each -> !each.isEmpty())
+                    .distinct()
+                    .toList();
+        }
+    }
 
     private final PersistentStore store;
     private final ExternalUsers users;
@@ -137,6 +147,24 @@ public final class ExternalLogins implements SourceRules {
         return subjects.asMap().values().stream();
     }
 
+    /** Returns the name under which a bearer was seen, unless somebody else has signed in under it since. */
+    String nameOf(Subject seen) {
+        LoginSource source = tokenSource;
+        return source == null || store.state().accounts().user(seen.name()) == null
+                ? seen.name()
+                : users.nameOf(source, new LoginSource.User(seen.id(), seen.login(), Set.of(), seen.alias(), null));
+    }
+
+    @Nullable
+    LoginSource tokenSource() {
+        return tokenSource;
+    }
+
+    /** Until then, members of 2.0.0 may run. They know no alias, and only the {@code sub} of a JWT. This goes in 2.2.0. */
+    boolean isFinalized() {
+        return FeatureLevel.allows(store.state(), FeatureLevel.VERSION_2_1);
+    }
+
     long nowMillis() {
         return wallMillis.getAsLong();
     }
@@ -194,12 +222,23 @@ public final class ExternalLogins implements SourceRules {
      * Stores a user whom a source has confirmed. Blocks if the user is new or their roles have changed.
      *
      * @throws RegistryException {@code NOT_READY} if that cannot be stored now
+     * @throws LoginSource.RefusedException if the user may lack a role only because some groups are unknown
      */
-    public Account signIn(LoginSource source, LoginSource.User user, Origin origin) {
+    public Account signIn(LoginSource source, LoginSource.User user, Origin origin)
+            throws LoginSource.RefusedException {
         Account before = store.state().accounts().external(source.name(), user.id());
         List<String> roles = List.copyOf(groupRoles.of(user));
-        Account.External now =
-                new Account.External(source.name(), user.id(), roles, groupRoles.mappedGroups(user), nowMillis());
+        // Keeping the stored roles instead would let them outlast the membership for ever.
+        if (user.groupsGap() != null && mayLackRole(before, roles)) {
+            throw new LoginSource.RefusedException("the user's groups are unknown: " + user.groupsGap());
+        }
+        Account.External now = new Account.External(
+                source.name(),
+                user.id(),
+                roles,
+                groupRoles.mappedGroups(user),
+                nowMillis(),
+                isFinalized() ? user.alias() : "");
         try {
             return users.signIn(now, user.login())
                     .thenCompose(account -> {
@@ -224,13 +263,19 @@ public final class ExternalLogins implements SourceRules {
         }
     }
 
-    /** Stores changed groups, and an administrator's login ten times in its life. The login succeeds without that. */
+    private boolean mayLackRole(@Nullable Account before, List<String> roles) {
+        return before == null
+                ? roles.isEmpty() && !groupRoles.mappings().isEmpty()
+                : !roles.containsAll(mapped(before).groupRoles());
+    }
+
+    /** Stores changed groups, a new alias, and an administrator's login ten times in its life. The login succeeds without that. */
     private CompletionStage<Account> confirm(Account account, Account.External now) {
         Account.External stored = Objects.requireNonNull(account.external());
         boolean due = now.groupRoles().contains(Account.ADMIN_ROLE)
                 && now.confirmedMillis() - stored.confirmedMillis() >= sessionLife.toMillis() / 10;
         CompletableFuture<Account> same = CompletableFuture.completedFuture(account);
-        if (!due && now.groups().equals(stored.groups())) {
+        if (!due && now.groups().equals(stored.groups()) && now.alias().equals(stored.alias())) {
             return same;
         }
         return same.thenCompose(known -> users.confirm(known, now))
@@ -243,7 +288,8 @@ public final class ExternalLogins implements SourceRules {
     }
 
     private void auditRoles(Origin origin, @Nullable Collection<String> before, LoginSource.User user) {
-        String groups = user.groups().stream().sorted().collect(Collectors.joining("; ", "[", "]"));
+        String groups = user.groups().stream().sorted().collect(Collectors.joining("; ", "[", "]"))
+                + (user.groupsGap() == null ? "" : " and unknown ones: " + user.groupsGap());
         String detail =
                 "roles=" + groupRoles.of(user) + (before == null ? "" : " before=" + before) + " groups=" + groups;
         audit.accept(new RegistryEvent.Operated(
@@ -289,19 +335,25 @@ public final class ExternalLogins implements SourceRules {
     private Identity remember(LoginSource source, String token, LoginSource.Bearer bearer, Credentials call) {
         Accounts accounts = store.state().accounts();
         LoginSource.User user = bearer.user();
-        String name = users.nameOf(source.name(), user.id(), user.login());
+        String name = users.nameOf(source, user);
         Set<String> roles = groupRoles.of(user);
+        Subject subject = new Subject(
+                user.id(),
+                user.alias(),
+                bearer.subject(),
+                UntrustedText.truncate(user.login(), 256),
+                name,
+                roles,
+                bearer.issuedMillis());
+        List<String> ids = subject.ids();
         Identity identity = Identity.unknown(REVOKED);
-        if (!accounts.isJwtRevoked(user.id(), bearer.issuedMillis())) {
+        if (!accounts.isJwtRevoked(ids, bearer.issuedMillis())) {
             identity = Identity.of(Principal.proven(
                     name,
                     new Principal.Proof(
-                            source.name(), user.id(), Set.copyOf(roles), bearer.issuedMillis(), bearer.endMillis())));
+                            source.name(), ids, Set.copyOf(roles), bearer.issuedMillis(), bearer.endMillis())));
             Subject before = subjects.getIfPresent(user.id());
-            subjects.put(
-                    user.id(),
-                    new Subject(
-                            user.id(), UntrustedText.truncate(user.login(), 256), name, roles, bearer.issuedMillis()));
+            subjects.put(user.id(), subject);
             if (before == null || !before.roles().equals(roles)) {
                 auditRoles(call.origin().as(name), before == null ? null : before.roles(), user);
             }

@@ -55,7 +55,7 @@ public final class ExternalUsers {
                 : log.whenCurrent(() -> save(external, login, RETRIES_MAX));
     }
 
-    /** Stores the groups and time of a login that has changed no role, unless the user has changed meanwhile. */
+    /** Stores the groups, alias and time of a login that has changed no role, unless the user has changed meanwhile. */
     CompletionStage<CommandResult> confirm(Account account, Account.External external) {
         return log.whenCurrent(() -> account.equals(accounts().user(account.name()))
                 ? put(account.name(), external)
@@ -95,8 +95,24 @@ public final class ExternalUsers {
         return log.propose(new AccountCommand.PutExternalUser(name, "!" + secrets.password(), external));
     }
 
+    /** Returns the name under which the bearer of a token acts. Scans the users. */
+    String nameOf(LoginSource source, LoginSource.User bearer) {
+        Accounts accounts = accounts();
+        if (!bearer.alias().isEmpty()
+                && source.vouchesForAliases()
+                && accounts.external(source.name(), bearer.id()) == null) {
+            for (Account user : accounts.users().values()) {
+                Account.External external = user.external();
+                if (external != null && external.alias().equals(bearer.alias())) {
+                    return user.name();
+                }
+            }
+        }
+        return nameOf(source.name(), bearer.id(), bearer.login());
+    }
+
     /** Returns the name of a user's account, or the one that a login would give it now. Scans the users. */
-    public String nameOf(String source, String id, String login) {
+    private String nameOf(String source, String id, String login) {
         Accounts accounts = accounts();
         Account known = accounts.external(source, id);
         if (known != null) {

@@ -1,6 +1,7 @@
 package io.registry.server.auth;
 
 import io.registry.server.codec.UntrustedText;
+import io.registry.server.core.model.account.Account;
 import java.io.IOException;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -23,16 +24,28 @@ public interface LoginSource {
      *
      * @param id survives a change of the login name
      * @param groups compares names as the source does, which may ignore case
+     * @param alias another id, which the user's tokens for all applications share; empty if there is none
+     * @param groupsGap why the user may have further groups; null if all are known
      */
-    record User(String id, String login, Set<String> groups) {}
+    record User(
+            String id,
+            String login,
+            Set<String> groups,
+            String alias,
+            @Nullable String groupsGap) {
+        public User(String id, String login, Set<String> groups) {
+            this(id, login, groups, "", null);
+        }
+    }
 
     /**
      * A verified bearer token.
      *
+     * @param subject the id that its {@code sub} gives, which need not be the user's
      * @param issuedMillis see {@link Principal.Proof}
      * @param hasKey is asked at every call, and turns false when the keys change
      */
-    record Bearer(User user, long issuedMillis, long endMillis, BooleanSupplier hasKey) {}
+    record Bearer(User user, String subject, long issuedMillis, long endMillis, BooleanSupplier hasKey) {}
 
     /** {@code problem} says why the last request to the source failed; null if it did not. */
     record Status(String name, String address, @Nullable String problem) {}
@@ -91,6 +104,16 @@ public interface LoginSource {
      */
     default @Nullable Bearer checkToken(String token, boolean mayBlock, LongPredicate inGrace) throws RefusedException {
         return null;
+    }
+
+    /** Returns whether two users with the same alias are certainly one person, so that they may share roles. */
+    default boolean vouchesForAliases() {
+        return false;
+    }
+
+    /** Returns whether every token of a stored user is known to have their id or alias. */
+    default boolean identifiesAllTokens(Account.External user) {
+        return false;
     }
 
     /** Completes when the load has ended that a caller of {@link #checkToken} could not wait for. */

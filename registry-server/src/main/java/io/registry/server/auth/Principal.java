@@ -3,6 +3,7 @@ package io.registry.server.auth;
 import io.registry.server.core.event.Origin;
 import io.registry.server.core.model.account.Account;
 import io.registry.server.core.model.account.ApiToken;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -25,18 +26,19 @@ public record Principal(
     /**
      * What a {@link LoginSource} has confirmed.
      *
-     * @param id of the user at the source
+     * @param ids all by which the source has named the user
      * @param roles those of a JWT, in place of the stored roles from groups; null for a login
      * @param issuedMillis the earliest time at which a JWT may have been issued; 0 if unknown
      */
-    public record Proof(String source, String id, @Nullable Set<String> roles, long issuedMillis, long untilMillis) {}
+    public record Proof(
+            String source, List<String> ids, @Nullable Set<String> roles, long issuedMillis, long untilMillis) {}
 
     /** Returns a user who has logged in. The end of the login counts only for an external one. */
     static Principal of(Account account, long untilMillis) {
         Account.External external = account.external();
         return external == null
                 ? user(account.name())
-                : proven(account.name(), new Proof(external.source(), external.id(), null, 0, untilMillis));
+                : proven(account.name(), new Proof(external.source(), List.of(external.id()), null, 0, untilMillis));
     }
 
     public static Principal of(ApiToken token) {

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -27,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  * Deletes a user with their JWTs, and says what is left of them. It never guesses: a name that only resembles a user's is
  * refused. The bearer of a JWT may have no account, so the members are asked whom they have seen.
  *
- * <p>The deletion of a subject of OIDC ends the JWTs whose {@code iat} is at most 30 s after it. The last 10,000 such
- * deletions are kept.
+ * <p>The deletion of a subject of OIDC ends the JWTs whose {@code iat} is at most 30 s after it. The last 10,000 ids
+ * and aliases are kept.
  *
  * <p><b>Threading</b>: thread-safe; blocks. <b>Errors</b>: as in {@link AccountOperator}.
  */
@@ -42,7 +43,8 @@ public final class UserDeletion {
 
     private static final int NAMED_MAX = 100;
 
-    record Query(String stem) {}
+    /** {@code ids} are those of the stored user; null from a member of 2.0.0. */
+    record Query(String stem, @Nullable Set<String> ids) {}
 
     record Bearer(String name, String id) {}
 
@@ -60,14 +62,22 @@ public final class UserDeletion {
         this.members = members;
         this.accounts = accounts;
         this.external = external;
-        members.handle(
-                BEARERS,
-                query -> new Bearers(external.subjects()
-                        .filter(each -> !accounts.accounts().isJwtRevoked(each.id(), each.issuedMillis()))
-                        .filter(each -> stem(each.name()).equals(query.stem())
-                                || stem(each.login()).equals(query.stem()))
-                        .map(each -> new Bearer(each.name(), each.id()))
-                        .toList()));
+        members.handle(BEARERS, this::seen);
+    }
+
+    /** Lists a bearer once for each id to revoke. */
+    private Bearers seen(Query query) {
+        Set<String> stored = Objects.requireNonNullElse(query.ids(), Set.of());
+        return new Bearers(external.subjects()
+                .filter(each -> !accounts.accounts().isJwtRevoked(each.ids(), each.issuedMillis()))
+                .filter(each -> stem(each.name()).equals(query.stem())
+                        || stem(each.login()).equals(query.stem())
+                        || each.ids().stream().anyMatch(stored::contains))
+                // A sub that is not the id is a login name, which somebody else may have by now.
+                .flatMap(each -> each.ids().stream()
+                        .filter(id -> id.equals(each.id()) || id.equals(each.alias()) || !external.isFinalized())
+                        .map(id -> new Bearer(external.nameOf(each), id)))
+                .toList());
     }
 
     /** Must complete before {@link #delete}, which blocks and so cannot be a step of the log. */
@@ -82,13 +92,19 @@ public final class UserDeletion {
         String name = prefixed && before.user(typed) == null ? typed.toLowerCase(Locale.ROOT) : typed;
         Account account = before.user(name);
         Account.External stored = account == null ? null : account.external();
+        boolean ofProvider = stored != null && stored.source().equals(PROVIDER);
         Set<String> subjects = new TreeSet<>();
-        Set<String> similar = similarAccounts(before, name);
-        if (stored != null && stored.source().equals(PROVIDER) && !stored.id().isEmpty()) {
-            subjects.add(stored.id());
+        if (stored != null && ofProvider) {
+            Stream.of(stored.id(), stored.alias()).filter(id -> !id.isEmpty()).forEach(subjects::add);
         }
-        for (Bearer bearer : bearers(name)) {
-            if (bearer.name().equals(name)) {
+        Set<String> similar = similarAccounts(before, name);
+        List<Bearer> bearers = bearers(new Query(stem(name), Set.copyOf(subjects)));
+        Set<String> ownNames = bearers.stream()
+                .filter(bearer -> bearer.name().equals(name) || subjects.contains(bearer.id()))
+                .map(Bearer::name)
+                .collect(Collectors.toSet());
+        for (Bearer bearer : bearers) {
+            if (ownNames.contains(bearer.name())) {
                 subjects.add(bearer.id());
             } else {
                 similar.add(bearer.name());
@@ -110,6 +126,11 @@ public final class UserDeletion {
             }
         }
         List<Fault.Note> notes = leftovers(before, name, similar);
+        if (stored != null && ofProvider && ownNames.isEmpty() && mayHaveOtherJwts(stored)) {
+            notes.add(Fault.JWTS_MAY_REMAIN.note(
+                    "If the provider gives their JWTs another subject than their sign-in, those work until they expire."
+                            + " Delete such a user too when the audit log names one."));
+        }
         // The account goes last, so that a deletion that has failed can be repeated.
         return CompletableFuture.allOf(subjects.stream()
                         .map(id -> log.propose(new AccountCommand.RevokeJwts(id, external.nowMillis()))
@@ -117,6 +138,11 @@ public final class UserDeletion {
                         .toArray(CompletableFuture<?>[]::new))
                 .thenCompose(revoked -> accounts.delete(name))
                 .thenApply(deleted -> notes);
+    }
+
+    private boolean mayHaveOtherJwts(Account.External user) {
+        LoginSource source = external.tokenSource();
+        return source != null && !(external.isFinalized() && source.identifiesAllTokens(user));
     }
 
     private static String stem(String name) {
@@ -134,11 +160,11 @@ public final class UserDeletion {
     }
 
     /** A member that does not answer adds nobody, so a bearer whom only it knows is refused as unknown. */
-    private List<Bearer> bearers(String name) {
-        if (external.watches().stream().noneMatch(watch -> watch.source().takesTokens())) {
+    private List<Bearer> bearers(Query query) {
+        if (external.tokenSource() == null) {
             return List.of();
         }
-        return members.askAll(BEARERS, new Query(stem(name))).join().stream()
+        return members.askAll(BEARERS, query).join().stream()
                 .flatMap(result -> result.value() == null ? Stream.empty() : result.value().found().stream())
                 .toList();
     }

@@ -2,6 +2,7 @@ package io.registry.server.oidc;
 
 import com.google.common.hash.Hashing;
 import com.nimbusds.jose.util.Base64URL;
+import com.nimbusds.jwt.proc.BadJWTException;
 import com.nimbusds.jwt.proc.JWTClaimsSetVerifier;
 import com.nimbusds.oauth2.sdk.AuthorizationCode;
 import com.nimbusds.oauth2.sdk.AuthorizationCodeGrant;
@@ -36,10 +37,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The authorization code flow with PKCE. The {@code state}, the {@code nonce} and the code verifier are digests of one
@@ -50,8 +48,6 @@ import org.slf4j.LoggerFactory;
  * <p><b>Threading</b>: thread-safe; blocks a bounded number of callers.
  */
 final class CodeFlow {
-
-    private static final Logger LOG = LoggerFactory.getLogger(CodeFlow.class);
 
     private final OidcConfig config;
     private final ClientID clientId;
@@ -144,10 +140,25 @@ final class CodeFlow {
                 metadata.getIssuer(), clientId, new Nonce(derive("nonce", secret)), Provider.CLOCK_SKEW_SECONDS);
         Map<String, Object> claims = new HashMap<>(
                 provider.verify(tokens.getIDToken(), rules, true).claims().getClaims());
+        String subject = Provider.subject(claims);
+        // Some providers name the groups only there.
         if (!provider.hasGroups(claims) && metadata.getUserInfoEndpointURI() != null) {
-            addUserInfo(new UserInfoRequest(metadata.getUserInfoEndpointURI(), tokens.getAccessToken()), claims);
+            HTTPResponse userInfo = client.send(
+                    new UserInfoRequest(metadata.getUserInfoEndpointURI(), tokens.getAccessToken()).toHTTPRequest());
+            if (!userInfo.indicatesSuccess()) {
+                return provider.user(
+                        subject,
+                        claims,
+                        "the ID token has none, and UserInfo answered " + userInfo.getStatusCode()
+                                + " (expected: a claim with the groups in either)");
+            }
+            Map<String, Object> more = claimsOf(userInfo);
+            if (!subject.equals(more.get("sub"))) {
+                throw new RefusedException("UserInfo names another subject than the ID token");
+            }
+            more.forEach(claims::putIfAbsent);
         }
-        return provider.user(claims);
+        return provider.user(subject, claims, null);
     }
 
     private TokenRequest.Builder tokenRequest(OIDCProviderMetadata metadata, AuthorizationGrant grant) {
@@ -164,20 +175,22 @@ final class CodeFlow {
                 grant);
     }
 
-    /** Some providers name the groups only here. */
-    private void addUserInfo(UserInfoRequest request, Map<String, Object> claims)
-            throws IOException, ParseException, RefusedException {
-        HTTPResponse response = client.send(request.toHTTPRequest());
-        if (!response.indicatesSuccess()) {
-            LOG.warn(
-                    "OIDC user has no groups: none in the ID token, and UserInfo answered {}",
-                    response.getStatusCode());
-            return;
+    /** The response may be a JWT, see OpenID Connect Core, 5.3.2. */
+    private Map<String, Object> claimsOf(HTTPResponse userInfo) throws ParseException, RefusedException {
+        if (!String.valueOf(userInfo.getHeaderValue("Content-Type")).matches("(?i)application/jwt\\b.*")) {
+            return userInfo.getBodyAsJSONObject();
         }
-        Map<String, Object> more = response.getBodyAsJSONObject();
-        if (!Objects.equals(more.get("sub"), claims.get("sub"))) {
-            throw new RefusedException("UserInfo names another subject than the ID token");
+        JWTClaimsSetVerifier<?> rules = (claims, context) -> {
+            if (!claims.getAudience().isEmpty() && !claims.getAudience().contains(config.clientId())) {
+                throw new BadJWTException("aud: " + claims.getAudience() + " (expected: " + config.clientId() + ")");
+            }
+        };
+        try {
+            return provider.verify(userInfo.getBodyAsJWT(), rules, true)
+                    .claims()
+                    .getClaims();
+        } catch (RefusedException e) {
+            throw new RefusedException("UserInfo: " + e.getMessage());
         }
-        more.forEach(claims::putIfAbsent);
     }
 }

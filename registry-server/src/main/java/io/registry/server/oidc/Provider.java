@@ -1,5 +1,6 @@
 package io.registry.server.oidc;
 
+import com.google.common.hash.Hashing;
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JOSEObjectType;
 import com.nimbusds.jose.JWSAlgorithm;
@@ -18,24 +19,33 @@ import com.nimbusds.jwt.proc.BadJWTException;
 import com.nimbusds.jwt.proc.DefaultJWTClaimsVerifier;
 import com.nimbusds.jwt.proc.JWTClaimsSetVerifier;
 import io.registry.server.auth.LoginSource;
+import io.registry.server.codec.UntrustedText;
+import io.registry.server.core.model.account.Account;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.text.ParseException;
 import java.time.Instant;
 import java.util.Date;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Verifies the JWTs of the OpenID provider, and reads the user from their claims.
+ *
+ * <p>A user's id is the {@code sub} of their ID tokens. Okta's access tokens have it as {@code uid}. Entra ID has a
+ * {@code sub} for each application, so its {@code oid} is the user's alias. Other providers use these two names for a
+ * login name or an organization, which must not make two people one.
  *
  * <p><b>Threading</b>: thread-safe. Blocks only for keys, and only a caller that allows it.
  */
@@ -44,6 +54,7 @@ final class Provider implements LoginSource {
     static final int CLOCK_SKEW_SECONDS = 30;
     private static final int TOKEN_MAX = 16_384;
     private static final int SUBJECT_MAX = 255;
+    private static final Pattern OKTA_ID = Pattern.compile("00u\\p{Alnum}{1,64}");
 
     private static final Set<JWSAlgorithm> ALGORITHMS = Stream.concat(
                     JWSAlgorithm.Family.RSA.stream(), JWSAlgorithm.Family.EC.stream())
@@ -96,6 +107,17 @@ final class Provider implements LoginSource {
     }
 
     @Override
+    public boolean vouchesForAliases() {
+        return discovery.isPairwise();
+    }
+
+    @Override
+    public boolean identifiesAllTokens(Account.External user) {
+        String subject = user.id().substring(user.id().indexOf(' ') + 1);
+        return OKTA_ID.matcher(subject).matches() || (!user.alias().isEmpty() && vouchesForAliases());
+    }
+
+    @Override
     public @Nullable Bearer checkToken(String token, boolean mayBlock, LongPredicate inGrace) throws RefusedException {
         if (token.length() > TOKEN_MAX) {
             throw new RefusedException(token.length() + " characters (expected: at most " + TOKEN_MAX + ")");
@@ -130,6 +152,10 @@ final class Provider implements LoginSource {
                 };
         rules.setMaxClockSkew(CLOCK_SKEW_SECONDS);
         rules.verify(claims, null);
+        // Nimbus counts a claim as present whose value is null.
+        if (expiry == null) {
+            throw new BadJWTException("JWT has no exp claim");
+        }
     }
 
     private static long endMillis(Date expiry) {
@@ -142,8 +168,14 @@ final class Provider implements LoginSource {
         JWKSet keys = verified.keys();
         JWTClaimsSet claims = verified.claims();
         Date issued = claims.getIssueTime();
+        String subject = subject(claims.getClaims());
+        String id = claims.getClaim("uid") instanceof String uid
+                        && OKTA_ID.matcher(uid).matches()
+                ? uid
+                : subject;
         return new Bearer(
-                user(claims.getClaims()),
+                user(id, claims.getClaims(), null),
+                id(subject),
                 issued == null
                         ? 0
                         : TimeUnit.SECONDS.toMillis(issued.toInstant().getEpochSecond() - CLOCK_SKEW_SECONDS),
@@ -162,15 +194,16 @@ final class Provider implements LoginSource {
         try {
             TYPES.verify(signed.getHeader().getType(), null);
             claims = signed.getJWTClaimsSet();
+            String issuer = claims.getIssuer();
+            if (issuer != null && !issuer.equals(config.issuer())) {
+                throw new RefusedException(
+                        "JWT issuer: " + UntrustedText.truncate(issuer, 128) + " (expected: " + config.issuer() + ")");
+            }
             rules.verify(claims, null);
         } catch (BadJOSEException e) {
             throw new RefusedException(String.valueOf(e.getMessage()));
         } catch (ParseException | RuntimeException e) {
             throw new RefusedException("JWT has malformed claims");
-        }
-        // Nimbus counts a claim as present whose value is null.
-        if (claims.getExpirationTime() == null) {
-            throw new RefusedException("JWT has no exp claim");
         }
         JWKSet keys = discovery.current(mayBlock).keys();
         if (!isSignedBy(signed, keys)) {
@@ -200,18 +233,43 @@ final class Provider implements LoginSource {
         }
     }
 
-    LoginSource.User user(Map<String, Object> claims) throws RefusedException {
+    static String subject(Map<String, Object> claims) throws RefusedException {
         if (!(claims.get("sub") instanceof String subject) || subject.isBlank() || subject.length() > SUBJECT_MAX) {
             throw new RefusedException("JWT sub claim rejected (expected: 1 to " + SUBJECT_MAX + " characters)");
         }
+        return subject;
+    }
+
+    /** {@code gap} says why the claims may lack groups, if the caller knows a reason. */
+    LoginSource.User user(String subject, Map<String, Object> claims, @Nullable String gap) {
         String login = Stream.of(config.usernameClaim(), "email")
                 .flatMap(name -> texts(claim(claims, name)))
                 .findFirst()
-                .orElse(subject);
+                .orElse(Objects.toString(claims.get("sub")));
         Set<String> groups = config.groupsClaims().stream()
                 .flatMap(name -> texts(claim(claims, name)))
                 .collect(Collectors.toUnmodifiableSet());
-        return new LoginSource.User(config.issuer() + " " + subject, login, groups);
+        // See OpenID Connect Core, 5.6.2. Entra ID does this beyond 200 groups.
+        String leftOut = config.groupsClaims().stream()
+                .filter(name -> claim(claims, name) == null && claim(claims, "_claim_names." + name) != null)
+                .map(name -> "the provider has left out the claim " + name
+                        + " (expected: fewer groups; let it send only those that are assigned to the application)")
+                .findFirst()
+                .orElse(gap);
+        return new LoginSource.User(id(subject), login, groups, alias(claims, login), leftOut);
+    }
+
+    private String id(String subject) {
+        return config.issuer() + " " + subject;
+    }
+
+    /** Where many people may share an {@code oid}, it counts only together with the login name. */
+    private String alias(Map<String, Object> claims, String login) {
+        if (!(claims.get("oid") instanceof String oid) || oid.isBlank()) {
+            return "";
+        }
+        String shared = id(oid) + (vouchesForAliases() ? "" : " " + login);
+        return "oid " + Hashing.sha256().hashString(shared, StandardCharsets.UTF_8);
     }
 
     boolean hasGroups(Map<String, Object> claims) {

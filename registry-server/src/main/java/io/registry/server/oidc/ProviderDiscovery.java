@@ -4,6 +4,7 @@ import com.nimbusds.jose.jwk.JWK;
 import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jose.util.JSONObjectUtils;
 import com.nimbusds.oauth2.sdk.ParseException;
+import com.nimbusds.openid.connect.sdk.SubjectType;
 import com.nimbusds.openid.connect.sdk.op.OIDCProviderMetadata;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
@@ -124,6 +125,12 @@ final class ProviderDiscovery {
     @Nullable
     String problem() {
         return problem;
+    }
+
+    /** Returns whether the provider is known to give a person another subject for each application. */
+    boolean isPairwise() {
+        Published known = published;
+        return known != null && known.metadata().getSubjectTypes().equals(List.of(SubjectType.PAIRWISE));
     }
 
     /** Returns what was loaded last; before the first load, it is like {@link #reloaded}. */

@@ -109,7 +109,8 @@ class RightsWatchTest {
     private Principal jwt(int seconds, String... roles) {
         return Principal.proven(
                 "oidc/app",
-                new Principal.Proof("oidc", "app", Set.of(roles), 0, node.core.time.wallMillis() + seconds * 1_000L));
+                new Principal.Proof(
+                        "oidc", List.of("app"), Set.of(roles), 0, node.core.time.wallMillis() + seconds * 1_000L));
     }
 
     @Test

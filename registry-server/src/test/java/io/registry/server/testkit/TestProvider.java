@@ -16,6 +16,7 @@ import java.time.Instant;
 import java.util.Date;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
@@ -39,7 +40,7 @@ public final class TestProvider implements AutoCloseable {
     private static final String REALM = "staff";
 
     private final KeyProvider keys = new KeyProvider();
-    private final Map<String, String> replaced = new ConcurrentHashMap<>();
+    private final Map<String, OAuth2HttpResponse> replaced = new ConcurrentHashMap<>();
     private final List<OAuth2HttpRequest> requests = new CopyOnWriteArrayList<>();
     private final MockOAuth2Server server;
     private final CutProxy proxy;
@@ -61,11 +62,7 @@ public final class TestProvider implements AutoCloseable {
 
                     @Override
                     public OAuth2HttpResponse invoke(OAuth2HttpRequest request) {
-                        return new OAuth2HttpResponse(
-                                Headers.of("Content-Type", "application/json"),
-                                200,
-                                replaced.get(endpoint(request)),
-                                null);
+                        return Objects.requireNonNull(replaced.get(endpoint(request)));
                     }
                 });
         int port = Ports.free();
@@ -118,7 +115,11 @@ public final class TestProvider implements AutoCloseable {
 
     /** Lets an endpoint, such as {@code jwks} or {@code token}, answer with this JSON until {@link #restore}. */
     public void replace(String endpoint, String json) {
-        replaced.put(endpoint, json);
+        replace(endpoint, 200, "application/json", json);
+    }
+
+    public void replace(String endpoint, int status, String type, String body) {
+        replaced.put(endpoint, new OAuth2HttpResponse(Headers.of("Content-Type", type), status, body, null));
     }
 
     public void restore() {

@@ -97,6 +97,7 @@ public enum Fault {
     NO_TOKEN,
     TOKENS_REMAIN("tokens"),
     SIMILAR_USERS("users"),
+    JWTS_MAY_REMAIN,
     KEYS_FIXED,
     NOT_FINALIZED,
 

@@ -156,6 +156,11 @@ public sealed interface AccountCommand extends PersistentCommand {
                     : new Account(name, before.passwordHash(), before.roles(), external);
             return editor.updateUser(name, all -> all.withUser(after));
         }
+
+        @Override
+        public int featureLevel() {
+            return external.alias().isEmpty() ? FeatureLevel.BASELINE : FeatureLevel.VERSION_2_1;
+        }
     }
 
     /** Creates a role if necessary, and lets it outlive its users. */

@@ -241,9 +241,11 @@ public final class AccountStorage {
         }
         long bytes = object(user.name(), user.passwordHash()) + texts(user.roles()) + texts(user.groupRoles());
         Account.External external = user.external();
-        return external == null
-                ? bytes
-                : bytes + OBJECT + text(external.source()) + text(external.id()) + texts(external.groups());
+        if (external == null) {
+            return bytes;
+        }
+        long alias = external.alias().isEmpty() ? 0 : text(external.alias());
+        return bytes + OBJECT + text(external.source()) + text(external.id()) + texts(external.groups()) + alias;
     }
 
     private static Stream<PersistentCommand> commands(String name, Account user) {
@@ -289,6 +291,7 @@ public final class AccountStorage {
                 .addAllGroupRoles(external.groupRoles())
                 .addAllGroups(external.groups())
                 .setConfirmedMillis(external.confirmedMillis())
+                .setAlias(external.alias())
                 .build();
     }
 
@@ -298,7 +301,8 @@ public final class AccountStorage {
                 external.getId(),
                 external.getGroupRolesList(),
                 external.getGroupsList(),
-                external.getConfirmedMillis());
+                external.getConfirmedMillis(),
+                external.getAlias());
     }
 
     private static PersistentProto.ApiToken toMessage(ApiToken token) {

@@ -441,6 +441,16 @@ class PersistentFormatTest {
     }
 
     @Test
+    void anAliasKeepsItsBytesAndItsLevel() throws IOException {
+        var command = new AccountCommand.PutExternalUser(
+                "ldap/a", "!b", new Account.External("ldap", "c", List.of("d"), List.of(), 0, "e"));
+        byte[] bytes = Golden.verified("command.PutExternalUser.level15", CommandCodec.encode(command));
+
+        assertThat(CommandCodec.decode(ByteBuffer.wrap(bytes))).isEqualTo(command);
+        assertThat(command.featureLevel()).isEqualTo(15);
+    }
+
+    @Test
     void grayReleasesKeepTheirBytesAndTheirSize() throws IOException {
         PersistentStore store = new PersistentStore();
         GRAY.forEach(store::apply);

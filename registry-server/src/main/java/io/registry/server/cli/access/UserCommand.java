@@ -119,8 +119,9 @@ public abstract class UserCommand extends AccessCommand {
         @Override
         public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
             RemoteServer server = serverToChange(terminal);
-            // The server also confirms the deletion of a mistyped name.
-            if (where(rows(server, PATH), "username", name).isEmpty()) {
+            // The server also confirms the deletion of a mistyped local name. The bearer of a JWT is in no list.
+            if (!name.startsWith("oidc/")
+                    && where(rows(server, PATH), "username", name).isEmpty()) {
                 throw new CommandFailure("NAME: " + name + " (expected: a user that user list shows)");
             }
             JsonNode answer = server.envelope(Call.of("DELETE", PATH).with("username", name));

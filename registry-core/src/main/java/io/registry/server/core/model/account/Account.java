@@ -35,16 +35,22 @@ public record Account(
      * @param groupRoles what the user's groups gave at the last login, sorted
      * @param groups those that gave the roles, sorted; empty if not known
      * @param confirmedMillis the time of the last login that was stored; 0 if not known
+     * @param alias by which the JWTs of other applications name the user; empty if not known
      */
     public record External(
-            String source, String id, List<String> groupRoles, List<String> groups, long confirmedMillis) {
+            String source,
+            String id,
+            List<String> groupRoles,
+            List<String> groups,
+            long confirmedMillis,
+            String alias) {
         public External {
             groupRoles = List.copyOf(new TreeSet<>(groupRoles));
             groups = List.copyOf(new TreeSet<>(groups));
         }
 
         public External(String source, String id, List<String> groupRoles) {
-            this(source, id, groupRoles, List.of(), 0);
+            this(source, id, groupRoles, List.of(), 0, "");
         }
     }
 
@@ -101,7 +107,8 @@ public record Account(
                                 external.id(),
                                 newRoles,
                                 external.groups(),
-                                external.confirmedMillis()));
+                                external.confirmedMillis(),
+                                external.alias()));
     }
 
     static List<String> except(List<String> roles, String role) {

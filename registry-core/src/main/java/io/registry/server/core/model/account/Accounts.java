@@ -16,7 +16,7 @@ import org.pcollections.TreePSet;
  * @param keys by id
  * @param definedRoles those that outlive their users
  * @param tokens by id
- * @param revokedJwts when each user of the OpenID provider was last deleted, by their id
+ * @param revokedJwts when each user of the OpenID provider was last deleted, by their id or alias
  * @param verifyingKeys those that a restore has brought, by id
  */
 public record Accounts(
@@ -58,9 +58,15 @@ public record Accounts(
         return users == other.users && permissions == other.permissions && revokedJwts == other.revokedJwts;
     }
 
-    public boolean isJwtRevoked(String subject, long issuedMillis) {
-        Long until = revokedJwts.get(subject);
-        return until != null && issuedMillis <= until;
+    /** {@code ids} are all by which the JWT names its user. */
+    public boolean isJwtRevoked(List<String> ids, long issuedMillis) {
+        for (String id : ids) {
+            Long until = revokedJwts.get(id);
+            if (until != null && issuedMillis <= until) {
+                return true;
+            }
+        }
+        return false;
     }
 
     public Accounts withRevokedJwts(TreePMap<String, Long> revoked) {
