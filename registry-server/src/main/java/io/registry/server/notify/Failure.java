@@ -7,9 +7,9 @@ import java.time.Duration;
  *
  * @param cause our own words and numbers only, since an exception or a response may quote the URL
  * @param retryAfter the wait that the receiver has asked for; zero if none
- * @param contentRefused whether a robot would refuse the same text again
+ * @param refused whether the receiver has answered, and has not asked for a pause
  */
-record Failure(String cause, Duration retryAfter, boolean contentRefused) {
+record Failure(String cause, Duration retryAfter, boolean refused) {
 
     Failure(String cause) {
         this(cause, Duration.ZERO, false);

@@ -15,20 +15,23 @@ import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
 /**
  * Calls a target, and judges its response. It follows no redirect, and bounds the time and size of a response.
  *
- * <p>DingTalk, Feishu and WeCom must answer with their code of success. If DingTalk or WeCom refuses a text for its
- * content, it gets only the numbers of the events. For Slack, an HTML page is a failure, and so is JSON that reports
- * one in {@code ok}, {@code success}, {@code code} or {@code errcode}. Status 410 is retried, although Standard
- * Webhooks suggests stopping.
+ * <p>DingTalk, Feishu and WeCom must answer with their code of success. For Slack, an HTML page is a failure, and so
+ * is JSON that reports one in {@code ok}, {@code success}, {@code code} or {@code errcode}. Status 410 is retried,
+ * although Standard Webhooks suggests stopping.
+ *
+ * <p>Chats and firewalls refuse texts for their words, with codes that no list has whole. So after some refusals in a
+ * row, each further one is followed at once by the numbers of the events. A chat that refuses these too loses nothing.
  *
  * <p><b>Threading</b>: the thread of the target's calls, which it blocks.
  */
@@ -39,8 +42,10 @@ final class Receiver {
 
     private static final int RESPONSE_KB_MAX = 64;
 
-    /** The codes by which DingTalk and WeCom refuse a text for its words or its size. */
-    private static final Set<Integer> CONTENT_REFUSED = Set.of(430101, 430102, 430103, 430104, 460101, 40058);
+    /** A single refusal may be a passing fault, for which no text shall be given up. */
+    private static final int REFUSALS_BEFORE_COUNTS = 3;
+
+    private static final Logger LOG = LoggerFactory.getLogger(Receiver.class);
 
     /** A proxy may answer with its login page. The content type cannot tell, since Slack declares its "ok" as HTML. */
     private static final Pattern PAGE = Pattern.compile("[\\s\ufeff]*<");
@@ -49,6 +54,7 @@ final class Receiver {
     private final Requests requests;
     private final LongSupplier wallMillis;
     private @Nullable HttpClient http;
+    private int refusals;
 
     Receiver(Requests requests, LongSupplier wallMillis) {
         this.format = requests.target().format();
@@ -57,7 +63,25 @@ final class Receiver {
     }
 
     /** Returns nothing if the receiver has accepted the message. */
-    Optional<Failure> send(Message message, boolean countsOnly) {
+    Optional<Failure> send(Message message) {
+        Optional<Failure> failure = call(message, false);
+        if (format.isChat()
+                && failure.filter(Failure::refused).isPresent()
+                && ++refusals >= REFUSALS_BEFORE_COUNTS
+                && call(message, true).isEmpty()) {
+            LOG.warn(
+                    "a text was refused, so only its counts were sent: target={} cause=\"{}\"",
+                    requests.target().name(),
+                    failure.get().cause());
+            failure = Optional.empty();
+        }
+        if (failure.isEmpty()) {
+            refusals = 0;
+        }
+        return failure;
+    }
+
+    private Optional<Failure> call(Message message, boolean countsOnly) {
         HttpRequest request = requests.of(message, countsOnly, wallMillis.getAsLong())
                 .timeout(TIMEOUT)
                 .build();
@@ -91,21 +115,22 @@ final class Receiver {
         Duration wait = retryAfter(response.headers().firstValue("Retry-After").orElse("0"));
         String status = "status " + response.statusCode();
         boolean success = response.statusCode() / 100 == 2;
+        boolean refused = response.statusCode() != 429 && wait.compareTo(Duration.ZERO) <= 0;
         if (format == Format.JSON || format == Format.SLACK) {
             String refusal = success && format == Format.SLACK ? refusalIn(response.body()) : "";
             return success && refusal.isEmpty()
                     ? Optional.empty()
-                    : Optional.of(new Failure(status + refusal, wait, false));
+                    : Optional.of(new Failure(status + refusal, wait, refused));
         }
         // These robots also refuse with status 200, and a proxy may answer for them.
         String field = format == Format.FEISHU ? "code" : "errcode";
         Integer code = number(response.body(), field);
         if (code == null) {
-            return Optional.of(new Failure(success ? status + " without the field " + field : status, wait, false));
+            return Optional.of(new Failure(success ? status + " without the field " + field : status, wait, refused));
         }
         return success && code == 0
                 ? Optional.empty()
-                : Optional.of(new Failure(status + ", " + field + " " + code, wait, CONTENT_REFUSED.contains(code)));
+                : Optional.of(new Failure(status + ", " + field + " " + code, wait, refused));
     }
 
     /** The chats that take Slack's format have no common answer for a success, so this looks for the known refusals. */

@@ -34,7 +34,6 @@ final class Sender {
     private final LongAdder sent = new LongAdder();
     private final LongAdder failed = new LongAdder();
     private boolean calling;
-    private boolean countsOnly;
     private volatile @Nullable Failing failing;
 
     /** {@code calls} is a thread for this target alone. */
@@ -71,8 +70,7 @@ final class Sender {
             failing = null;
         } else if (!pausing && pace.hasGathered(draft.message().size(), now)) {
             calling = true;
-            boolean brief = countsOnly;
-            var unused = CompletableFuture.supplyAsync(() -> receiver.send(draft.message(), brief), calls)
+            var unused = CompletableFuture.supplyAsync(() -> receiver.send(draft.message()), calls)
                     .exceptionally(Sender::unexpected)
                     .thenAccept(failure -> afterCall.execute(() -> finish(draft, failure)));
         }
@@ -90,7 +88,6 @@ final class Sender {
 
     private void succeeded(Outbox.Draft draft) {
         pace.succeeded(clock.monotonicMillis());
-        countsOnly = false;
         if (failing != null) {
             failing = null;
             LOG.info("notifications arrive again: target={}", target.name());
@@ -102,7 +99,6 @@ final class Sender {
     private void failed(Failure failure) {
         long now = clock.monotonicMillis();
         pace.failed(failure.retryAfter(), now);
-        countsOnly |= failure.contentRefused();
         Failing before = failing;
         if (before == null || !before.cause().equals(failure.cause())) {
             LOG.warn("notification failed, will retry: target={} cause=\"{}\"", target.name(), failure.cause());

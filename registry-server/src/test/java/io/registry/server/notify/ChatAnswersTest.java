@@ -14,6 +14,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Which answers of a chat accept a message, and which ask for it again. */
 class ChatAnswersTest {
 
+    private static final Message GREETING = new Message(List.of(new Notice.Greeting("ops", 0)), 0, 0, false);
+    private static final Message OUTAGE =
+            new Message(List.of(Samples.started(Samples.outage("13800138000", null))), 0, 0, false);
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             SLACK    | 200 | ok                                     | accepted
@@ -33,23 +37,65 @@ class ChatAnswersTest {
             SLACK    | 200 | {"errcode":-1}                         | status 200, errcode -1
             SLACK    | 400 | {"success":false}                      | status 400
             FEISHU   | 400 | {"code":9499,"msg":"too many request"} | status 400, code 9499
-            DINGTALK | 200 | {"errcode":430104}                     | only the counts
+            DINGTALK | 200 | {"errcode":430104}                     | status 200, errcode 430104
             """)
     void anAnswerIsJudged(Format format, int status, String body, String expected) {
         try (MockReceiver chat = new MockReceiver("ops", format.name().toLowerCase(Locale.ROOT))) {
             // Slack calls its own "ok" HTML.
             chat.fail(MockReceiver.answer(status, body, "Content-Type", "text/html"));
-            Target target =
-                    new Target("ops", URI.create(chat.url()), format, "", Language.EN, Set.of(), List.of(), List.of());
-            Message greeting = new Message(List.of(new Notice.Greeting("ops", 0)), 0, 0, false);
-            Installation prod = Samples.installation("prod", "");
-            Requests requests = new Requests(target, prod, new ChatText(target, prod));
 
-            Optional<Failure> failure = new Receiver(requests, () -> 0).send(greeting, false);
+            Optional<Failure> failure = receiver(chat, format).send(GREETING);
 
-            assertThat(failure.map(each -> each.contentRefused() ? "only the counts" : each.cause())
-                            .orElse("accepted"))
-                    .isEqualTo(expected);
+            assertThat(failure.map(Failure::cause).orElse("accepted")).isEqualTo(expected);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            FEISHU   | 400 | {"code":230028}
+            DINGTALK | 200 | {"errcode":430104}
+            WECOM    | 200 | {"errcode":40058}
+            SLACK    | 403 | <html>Blocked by the firewall
+            """)
+    void aTextThatIsRefusedThreeTimesGoesAsCounts(Format format, int status, String body) {
+        try (MockReceiver chat = new MockReceiver("ops", format.name().toLowerCase(Locale.ROOT))) {
+            chat.fail(call -> call.text().contains("13800138000"), MockReceiver.answer(status, body));
+            Receiver receiver = receiver(chat, format);
+
+            for (int round = 0; round < 2; round++) {
+                assertThat(receiver.send(OUTAGE)).isPresent();
+                assertThat(receiver.send(OUTAGE)).isPresent();
+                assertThat(receiver.send(OUTAGE)).isEmpty();
+            }
+
+            assertThat(chat.accepted()).hasSize(2).allMatch(call -> call.text().endsWith(": 1."));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"200, 7", "429, 5"})
+    void aChatThatRefusedEverythingGetsTheWholeText(int status, int calls) {
+        try (MockReceiver chat = new MockReceiver("ops", "feishu")) {
+            chat.fail(MockReceiver.answer(status, "{\"code\":19021}"));
+            Receiver receiver = receiver(chat, Format.FEISHU);
+            for (int attempt = 0; attempt < 4; attempt++) {
+                assertThat(receiver.send(OUTAGE)).isPresent();
+            }
+
+            chat.recover();
+
+            assertThat(receiver.send(OUTAGE)).isEmpty();
+            assertThat(chat.accepted())
+                    .singleElement()
+                    .matches(call -> call.text().contains("13800138000"));
+            assertThat(chat.calls()).hasSize(calls);
+        }
+    }
+
+    private static Receiver receiver(MockReceiver chat, Format format) {
+        Target target =
+                new Target("ops", URI.create(chat.url()), format, "", Language.EN, Set.of(), List.of(), List.of());
+        Installation prod = Samples.installation("prod", "");
+        return new Receiver(new Requests(target, prod, new ChatText(target, prod)), () -> 0);
     }
 }

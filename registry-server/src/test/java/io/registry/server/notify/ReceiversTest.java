@@ -150,10 +150,8 @@ class ReceiversTest {
         assertThat(toFeishu.json().required("sign").asString()).isEqualTo(Signatures.feishu(ROBOT_SECRET, seconds));
         assertThat(Long.toString(seconds)).hasSize(10);
 
-        // It has refused the content, so it gets only the count.
-        Call toDingTalk = ding.await("Changes of configuration that are not listed: 3.");
+        Call toDingTalk = ding.await("app.yaml");
         String[] query = toDingTalk.query().split("[&=]", -1);
-        assertThat(toDingTalk.text()).doesNotContain("app.yaml");
         assertThat(toDingTalk.query()).matches("token=" + MockReceiver.TOKEN + "&timestamp=\\d{13}&sign=[\\w%]+");
         assertThat(URLDecoder.decode(query[5], UTF_8))
                 .isEqualTo(Signatures.dingTalk(ROBOT_SECRET, Long.parseLong(query[3])));
