@@ -57,9 +57,9 @@ USER 10001:10001
 WORKDIR /opt/registry
 
 # The start script makes its class archives now, so that containers and commands start faster. The JVM would refuse an archive with
-# linked classes beside an agent, and could crash on another processor with one that holds machine code.
+# linked classes beside an agent.
 RUN JAVA_HOME=/opt/java/openjdk LANG=C.UTF-8 \
-    JDK_AOT_VM_OPTIONS="-XX:-AOTClassLinking -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching" \
+    JDK_AOT_VM_OPTIONS=-XX:-AOTClassLinking \
     JAVA_OPTS=-XX:AOTMode=on \
     bin/registry --registry.rehearsal=true --server.port=0 --registry.data-dir=/tmp/rehearsal --logging.level.root=WARN \
  && ls bin/cache-*/classes.aot bin/commands-*/classes.aot \

@@ -52,6 +52,7 @@ class StartScriptTest {
                     echo "priority $(nice)" >>"${0%/bin/java}/commands"
                     [ -z "$TRAINING_FAILS" ] || { echo "$TRAINING_FAILS"; exit 1; } ;;
                 *Xshare:dump*) : >../making/classes.aot ;;
+                *AOTMode=create*) echo "$*" >>"${0%/bin/java}/created"; : >../making/classes.aot ;;
                 *) pwd -P; echo "$*"; env | grep ^REGISTRY_; exec cat ;;
             esac
             """;
@@ -277,6 +278,17 @@ class StartScriptTest {
         assertThat(arguments.contains("-XX:FreqInlineSize=")).isEqualTo(inlining);
         assertThat(arguments.contains("-XX:G1ConcRefinementGreenZone=")).isEqualTo(refinement);
         assertThat(arguments.contains("-XX:+UseCompactObjectHeaders")).isEqualTo(compact);
+    }
+
+    @Test
+    void neitherArchiveOfJava25GetsMachineCode() throws Exception {
+        variables.put("JVM_VERSION", "25.0.3");
+
+        run(REHEARSAL);
+
+        assertThat(Files.readAllLines(directory.resolve("jdk/created")))
+                .hasSize(2)
+                .allMatch(options -> options.contains("-XX:-AOTAdapterCaching -XX:-AOTStubCaching"));
     }
 
     @Test
