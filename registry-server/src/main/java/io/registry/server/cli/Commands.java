@@ -7,6 +7,7 @@ import io.registry.server.cli.shell.ServerOptions;
 import io.registry.server.cli.shell.Subcommand;
 import io.registry.server.cli.shell.Terminal;
 import io.registry.server.cli.shell.UsageError;
+import io.registry.server.remote.ProxyVariables;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.ArrayList;
@@ -283,6 +284,7 @@ public final class Commands {
         System.setProperty("picocli.converters.excludes", "java.sql.*,java.time.*");
         // It would search all jars for Groovy.
         System.setProperty("picocli.disable.closures", "true");
+        ProxyVariables.allowLogins();
         int code = run(args, Terminal.ofProcess());
         // The JVM would wait 300 ms for the selector thread of the HTTP client, which Java 17 cannot close.
         Thread.currentThread().getThreadGroup().interrupt();

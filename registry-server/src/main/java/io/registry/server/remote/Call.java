@@ -21,7 +21,7 @@ import tools.jackson.databind.json.JsonMapper;
  * @param params sent as a form with POST and PUT, unless there is a body; otherwise in the query
  * @param body a file, a {@link Utf8Json}, a value that is sent as JSON, or null
  * @param repeatable whether the call changes nothing, so that it may be sent twice
- * @param timeout for the headers of the response; null for that of the endpoint
+ * @param timeout for sending it and the headers of the response, and again for a download; null for that of the endpoint
  */
 public record Call(
         String method,

@@ -108,6 +108,11 @@ public final class Endpoint {
         return hosts.get(current.get()).base().getAuthority();
     }
 
+    /** See {@link Host#through}. */
+    String through() {
+        return hosts.get(current.get()).through();
+    }
+
     /** Tries each address at most once. If all fail, an error response says more than silence, and is returned. */
     Answer send(Call call, String authorization, boolean streams) throws RemoteException, InterruptedException {
         if (!call.repeatable()) {
@@ -142,7 +147,7 @@ public final class Endpoint {
                     Answer answer;
                     try {
                         answer = streams
-                                ? open(route.http(), base.getAuthority(), request.build())
+                                ? open(route.http(), base.getAuthority(), request.build(), max)
                                 : read(route.http(), base.getAuthority(), request.build(), bounded);
                     } catch (IOException e) {
                         if (due && harmless && isDropped(e) && route.speaksTls()) {
@@ -176,7 +181,7 @@ public final class Endpoint {
                             || e instanceof UnknownHostException
                             || e instanceof HttpConnectTimeoutException
                             || e instanceof SSLHandshakeException);
-                    silent.add(base.getAuthority() + ": " + Reasons.ofSilence(failure)
+                    silent.add(base.getAuthority() + host.through() + ": " + Reasons.ofSilence(failure)
                             + (!base.getAuthority().matches(".*:\\d+")
                                     ? "; without a port, it is that of " + base.getScheme() + ", not 8848"
                                     : ""));
@@ -248,15 +253,16 @@ public final class Endpoint {
         return new Answer(address, response.statusCode(), isOurs(response), response.body(), null);
     }
 
-    private static Answer open(HttpClient http, String address, HttpRequest request)
+    private static Answer open(HttpClient http, String address, HttpRequest request, Duration max)
             throws IOException, InterruptedException {
-        HttpResponse<InputStream> response = http.send(request, HttpResponse.BodyHandlers.ofInputStream());
-
+        HttpResponse.BodySubscriber<InputStream> source = HttpResponse.BodySubscribers.ofInputStream();
+        HttpResponse<InputStream> response = http.send(request, head -> source);
+        InputStream body = new TimedBody(address, source, response.body(), max);
         if (response.statusCode() == 200) {
             long length = response.headers().firstValueAsLong("Content-Length").orElse(0);
-            return new Answer(address, 200, isOurs(response), new byte[0], new Download(response.body(), length));
+            return new Answer(address, 200, isOurs(response), new byte[0], new Download(body, length));
         }
-        try (InputStream in = response.body()) {
+        try (InputStream in = body) {
             return new Answer(address, response.statusCode(), isOurs(response), in.readNBytes(REFUSAL_BYTES_MAX), null);
         }
     }

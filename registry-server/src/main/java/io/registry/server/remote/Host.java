@@ -7,6 +7,7 @@ import io.registry.server.core.member.HostPort;
 import io.registry.server.core.member.MemberAddress;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.ProxySelector;
 import java.net.URI;
@@ -89,6 +90,21 @@ final class Host {
                         .orElse(null);
     }
 
+    /** Names the proxy for an error, after a space; empty without one. */
+    String through() {
+        Proxy proxy = proxy();
+        return proxy != null && proxy.address() instanceof InetSocketAddress at
+                ? " through the proxy " + Hosts.bracketed(at.getHostString()) + ":" + at.getPort()
+                : "";
+    }
+
+    /** With an {@code Authenticator}, some JDKs would drop the header of the server's login. */
+    private HttpRequest.Builder withProxyLogin(HttpRequest.Builder request) {
+        String login =
+                byName.proxy().orElse(null) instanceof ProxyVariables variables ? variables.authorization(base) : "";
+        return login.isEmpty() ? request : request.header("Proxy-Authorization", login);
+    }
+
     private boolean usesTls() {
         return base.getScheme().equals("https");
     }
@@ -150,7 +166,7 @@ final class Host {
         HttpRequest.Builder request(Call call) throws IOException {
             if (base.getHost() != null) {
                 return address == null
-                        ? call.request(base)
+                        ? withProxyLogin(call.request(base))
                         : call.request(at(address)).header("Host", hostHeader());
             }
             // The JDK's client calls no name with an underscore, so such a server is always called at its IP address.

@@ -205,7 +205,7 @@ public final class RemoteServer {
         return new String(authorized(call, false).body(), StandardCharsets.UTF_8);
     }
 
-    /** Opens the body of a successful response, which has no bounds. */
+    /** Opens the body of a successful response, which is bounded in time only. */
     public Endpoint.Download download(Call call) throws RemoteException, InterruptedException {
         return Objects.requireNonNull(authorized(call, true).download());
     }
@@ -275,6 +275,11 @@ public final class RemoteServer {
     private RemoteException refusal(Call call, Endpoint.Answer answer) {
         int status = answer.status();
         String reason = reason(status, Reasons.ofRefusal(answer.body()));
+        if (!answer.ours()
+                && (reason.isEmpty() || status == 407)
+                && !endpoint.through().isEmpty()) {
+            reason = "an answer" + endpoint.through() + " that is not a registry's";
+        }
         return new RemoteException(
                 status,
                 answer.address() + " refused " + call + " with status " + status + ": "

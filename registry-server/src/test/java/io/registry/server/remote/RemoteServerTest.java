@@ -6,11 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -18,6 +21,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** What a server that misbehaves can do to its caller. */
 class RemoteServerTest {
@@ -25,6 +29,7 @@ class RemoteServerTest {
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private static final int BYTES_MAX = 2_000;
+    private static final Duration BRIEF = Duration.ofSeconds(2);
     private static final Call CALL = Call.get("call");
 
     private final HttpServer stub = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -113,6 +118,39 @@ class RemoteServerTest {
         assertThatThrownBy(() -> HTTP.send(request, head -> body))
                 .satisfies(thrown ->
                         assertThat(Reasons.ofSilence(body.failureOr(thrown))).isEqualTo("timed out"));
+    }
+
+    @Test
+    void aDownloadThatStallsTimesOut() throws Exception {
+        stub.createContext("/call", exchange -> {
+            exchange.sendResponseHeaders(200, 10);
+            exchange.getResponseBody().write(new byte[3]);
+            exchange.getResponseBody().flush();
+        });
+
+        try (InputStream body = server.download(CALL.withTimeout(BRIEF)).body()) {
+            assertThatThrownBy(body::readAllBytes).hasMessageEndingWith("ended after 3 bytes: timed out");
+        }
+    }
+
+    @Test
+    void theRefusalOfADownloadThatStallsTimesOut() {
+        stub.createContext("/call", exchange -> {
+            exchange.sendResponseHeaders(403, 10);
+            exchange.getResponseBody().flush();
+        });
+
+        assertThatThrownBy(() -> server.download(CALL.withTimeout(BRIEF))).hasMessageContaining("timed out");
+    }
+
+    @Test
+    void anUploadThatNobodyReadsTimesOut(@TempDir Path directory) throws IOException {
+        stub.createContext("/call", exchange -> {});
+        Path file = Files.write(directory.resolve("large"), new byte[32 << 20]);
+
+        assertThatThrownBy(
+                        () -> server.call(Call.of("POST", "call").withFile(file).withTimeout(BRIEF)))
+                .hasMessageContaining("timed out");
     }
 
     @Test

@@ -5,6 +5,7 @@ import io.registry.api.text.SavedText;
 import io.registry.server.remote.Credentials;
 import io.registry.server.remote.Endpoint;
 import io.registry.server.remote.Json;
+import io.registry.server.remote.ProxyVariables;
 import io.registry.server.remote.RemoteServer;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -304,11 +305,21 @@ public final class ServerOptions {
 
     public Endpoint endpoint(Terminal terminal, Duration timeout) throws UsageError, IOException {
         List<URI> addresses = addresses(terminal);
-        HttpClient.Builder http = Endpoint.http(addresses.stream().anyMatch(ServerOptions::usesTls));
+        HttpClient.Builder http = http(terminal, addresses);
         if (!authorities(terminal).isEmpty()) {
             http.sslContext(trusting(Path.of(authorities(terminal))));
         }
         return new Endpoint(http.build(), addresses, timeout, RESPONSE_BYTES_MAX);
+    }
+
+    /** Begins the client for these addresses, with the proxies that the variables name. */
+    public static HttpClient.Builder http(Terminal terminal, List<URI> addresses) throws UsageError {
+        try {
+            return Endpoint.http(addresses.stream().anyMatch(ServerOptions::usesTls))
+                    .proxy(new ProxyVariables(terminal.environment(), addresses));
+        } catch (IllegalArgumentException malformed) {
+            throw new UsageError(String.valueOf(malformed.getMessage()));
+        }
     }
 
     public static boolean usesTls(URI url) {
