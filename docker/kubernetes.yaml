@@ -91,6 +91,8 @@ spec:
   updateStrategy:
     # One after another, each when the one before is ready.
     type: RollingUpdate
+    # Without this, a broken pod that is deleted during an update would return with the former template.
+    rollingUpdate: {partition: 0}
   selector:
     matchLabels: {app: "registry"}
   template:
@@ -102,8 +104,8 @@ spec:
     spec:
       enableServiceLinks: false
       automountServiceAccountToken: false
-      # To move the clients and, in a scale-down, to leave the cluster.
-      terminationGracePeriodSeconds: 70
+      # A stop takes seconds. But a member first waits until the majority can do without it, and an update waits with it.
+      terminationGracePeriodSeconds: 604800
       securityContext:
         fsGroup: 10001
         runAsGroup: 10001
@@ -161,11 +163,13 @@ spec:
             periodSeconds: 2
             timeoutSeconds: 5
             failureThreshold: 60
+            terminationGracePeriodSeconds: 70
           livenessProbe:
             httpGet: {path: /nacos/actuator/health/liveness, port: http}
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
+            terminationGracePeriodSeconds: 70
           readinessProbe:
             httpGet: {path: /nacos/actuator/health/readiness, port: http}
             periodSeconds: 2

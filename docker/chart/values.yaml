@@ -88,6 +88,11 @@ securityContext: {}
 disruptionBudget:
   enabled: true
 
+# For how long a member that is asked to stop may wait until the majority can do without it; see docs/kubernetes.md#updates.
+terminationGracePeriodSeconds: 604800
+# With OnDelete, only the pods that you delete get a change.
+updateStrategy: RollingUpdate
+
 # These two need the Prometheus operator. The labels are those by which your Prometheus selects them.
 serviceMonitor:
   enabled: false

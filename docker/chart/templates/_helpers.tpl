@@ -95,6 +95,7 @@ httpGet: {path: /nacos/actuator/health/{{ .probe }}, port: http{{ if eq (include
 {{- fail (printf "replicas: %v, now %v (expected: a new release and a restored backup, to change between a standalone server and a cluster)" $.Values.replicas .spec.replicas) }}
 {{- end }}
 {{- if lt (int $.Values.replicas) (int .spec.replicas) }}{{ include "registry.checkScaleDown" (dict "root" $ "now" (int .spec.replicas)) }}{{ end }}
+{{- if ne ($.Values.updateStrategy | default "") "OnDelete" }}{{ include "registry.checkUpdate" (dict "root" $ "now" (int .spec.replicas)) }}{{ end }}
 {{- end }}
 {{- end }}
 
@@ -118,5 +119,32 @@ httpGet: {path: /nacos/actuator/health/{{ .probe }}, port: http{{ if eq (include
 {{- end }}
 {{- if and $leaving (le $staying (div $wanted 2)) }}
 {{- fail (printf "replicas: %d, with %d of those pods ready (expected: at least %d, a majority)" $wanted $staying (add1 (div $wanted 2))) }}
+{{- end }}
+{{- end }}
+
+{{/*
+Refuses to replace a pod that the majority needs, if it might not wait: that takes a server and a chart of 2.1 or later, and
+an image does not tell its version. The controller passes no pod that is down, but begins with the last one.
+*/}}
+{{- define "registry.checkUpdate" -}}
+{{- $release := .root.Release }}
+{{- $down := list }}
+{{- $endangered := "" }}
+{{- range $ordinal := until .now }}
+  {{- $name := printf "%s-%d" $release.Name $ordinal }}
+  {{- $pod := lookup "v1" "Pod" $release.Namespace $name }}
+  {{- $ready := false }}
+  {{- range ($pod.status).conditions }}{{ if and (eq .type "Ready") (eq .status "True") }}{{ $ready = true }}{{ end }}{{ end }}
+  {{- if not $ready }}
+    {{- $down = append $down $name }}
+  {{- else if and $down (lt $ordinal (int $.root.Values.replicas)) }}
+    {{- $sameImage := false }}
+    {{- /* An admission webhook may have put a mirror before the name. */}}
+    {{- range $pod.spec.containers }}{{ if contains (base $.root.Values.image) .image }}{{ $sameImage = true }}{{ end }}{{ end }}
+    {{- if or (not $sameImage) (le (int $pod.spec.terminationGracePeriodSeconds) 70) }}{{ $endangered = $name }}{{ end }}
+  {{- end }}
+{{- end }}
+{{- if and $endangered (eq (sub .now (len $down)) (add1 (div .now 2))) }}
+{{- fail (printf "%s: not ready, so the majority needs %s, which this upgrade would stop (expected: ready pods; to mend them by this upgrade, add --set updateStrategy=OnDelete, delete them, and then upgrade with --set updateStrategy=RollingUpdate)" (join ", " $down) $endangered) }}
 {{- end }}
 {{- end }}

@@ -19,8 +19,14 @@ spec:
   # None is ready until all are there for the first time, so none may wait for another one.
   podManagementPolicy: Parallel
   updateStrategy:
+    {{- if eq (.Values.updateStrategy | default "") "OnDelete" }}
+    type: OnDelete
+    {{- else }}
     # One after another, each when the one before is ready.
     type: RollingUpdate
+    # Without this, a broken pod that is deleted during an update would return with the former template.
+    rollingUpdate: {partition: 0}
+    {{- end }}
   selector:
     matchLabels: {app: {{ quote $name }}}
   template:
@@ -35,8 +41,8 @@ spec:
       {{- with include "registry.serviceAccount" . }}
       serviceAccountName: {{ quote . }}
       {{- end }}
-      # To move the clients and, in a scale-down, to leave the cluster.
-      terminationGracePeriodSeconds: 70
+      # A stop takes seconds. But a member first waits until the majority can do without it, and an update waits with it.
+      terminationGracePeriodSeconds: {{ if $clustered }}{{ .Values.terminationGracePeriodSeconds | default 604800 | int }}{{ else }}70{{ end }}
       securityContext: {{- include "registry.overlay" (list "{runAsNonRoot: true, runAsUser: 10001, runAsGroup: 10001, fsGroup: 10001, seccompProfile: {type: RuntimeDefault}}" .Values.podSecurityContext) | nindent 8 }}
       {{- range $field := list "imagePullSecrets" "priorityClassName" "schedulerName" "runtimeClassName" "nodeSelector" "tolerations" "topologySpreadConstraints" "affinity" }}
       {{- with get $.Values $field }}{{ dict $field . | toYaml | nindent 6 }}{{ end }}
@@ -148,11 +154,13 @@ spec:
             periodSeconds: 2
             timeoutSeconds: 5
             failureThreshold: 60
+            terminationGracePeriodSeconds: 70
           livenessProbe:
             {{ include "registry.probe" (dict "root" . "probe" "liveness") }}
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
+            terminationGracePeriodSeconds: 70
           readinessProbe:
             {{ include "registry.probe" (dict "root" . "probe" "readiness") }}
             periodSeconds: 2

@@ -270,6 +270,9 @@ final class RegistryNode {
     /** Moves the clients away, then closes the parts in the reverse order of the start. Idempotent. */
     void stop() {
         state.raft().announceStop();
+        if (readiness().isServing()) {
+            state.raft().awaitDispensable();
+        }
         while (!closers.isEmpty()) {
             try {
                 closers.pop().run();

@@ -66,6 +66,7 @@ final class Group implements Closeable {
     private volatile String waitingFor = "";
     private List<String> listed = List.of();
     private volatile boolean stopping;
+    private volatile boolean postponed;
     private volatile @Nullable SlowDisk slowLeader;
 
     private record SlowDisk(String description, long heardNanos) {}
@@ -109,8 +110,18 @@ final class Group implements Closeable {
         stopping = true;
     }
 
+    /** Takes the announcement back until the next one. Thread-safe. */
+    void postponeStop() {
+        postponed = true;
+        stopping = false;
+    }
+
     boolean isStopping() {
         return stopping;
+    }
+
+    boolean isWaitingToStop() {
+        return postponed && !stopping;
     }
 
     /** Describes the member lookup. */

@@ -30,6 +30,7 @@ record GroupParts(
         GroupChanges asLeader,
         ClusterChanges changes,
         @Nullable ScaleDown scaleDown,
+        MajorityGuard guard,
         RaftPortServer port,
         InetSocketAddress listen)
         implements Closeable {
@@ -68,6 +69,7 @@ record GroupParts(
                 changes,
                 forwarded,
                 groupConfig.statefulSet() ? new ScaleDown(group, membership, forwarded, loop, threads, nanos) : null,
+                new MajorityGuard(group, membership, threads, nanos),
                 new RaftPortServer(
                         groupConfig.secret(),
                         groupConfig.tls(),

@@ -74,6 +74,8 @@ final class GroupRequestHandler implements RaftPortServer.Handler {
                     open != null && admission.disk().hasRoom(),
                     admission.disk().lastingHistoryMax(),
                     group.isStopping(),
+                    group.isWaitingToStop(),
+                    open == null || !open.machine().isCaughtUp(),
                     open == null ? List.of() : open.followers()));
         }
         if (kind == RaftPortMessages.COMMIT_INDEX) {

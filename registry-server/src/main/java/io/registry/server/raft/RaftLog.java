@@ -128,6 +128,7 @@ public final class RaftLog implements PersistentLog {
     private volatile boolean superseded;
 
     private volatile boolean closed;
+    private volatile boolean failed;
 
     /**
      * Creates a closed log; {@link #start} opens it.
@@ -166,7 +167,10 @@ public final class RaftLog implements PersistentLog {
         this.blocking = blocking;
         this.peers = peers;
         this.steps = steps;
-        this.unusable = unusable;
+        this.unusable = reason -> {
+            failed = true;
+            unusable.accept(reason);
+        };
         this.syncNanos = syncNanos;
         this.disk = new DiskBudget(config.directory(), config.diskReserve(), store::bytes);
         this.admission = new DiskSpaceCheck(disk, store);
@@ -780,6 +784,19 @@ public final class RaftLog implements PersistentLog {
         } else if (group != null) {
             group.group().announceStop();
         }
+    }
+
+    /** Call after {@link #announceStop}. In a StatefulSet, blocks for as long as the majority needs this member. */
+    public void awaitDispensable() {
+        if (group == null || scaleDown == null) {
+            return;
+        }
+        group.guard().await(() -> {
+            RaftMember member = openMember();
+            return !failed && member != null && member.machine().isCaughtUp();
+        });
+        // The members may have changed meanwhile.
+        scaleDown.announceStop();
     }
 
     /**

@@ -6,7 +6,6 @@ import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.member.ClusterChanges;
 import io.registry.server.core.member.ClusterMember;
 import io.registry.server.core.member.MemberAddress;
-import io.registry.server.raft.port.RaftPortMessages.Status;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,7 +14,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
@@ -123,37 +121,16 @@ final class ScaleDown {
         if (removable.isEmpty() || !membership.includesSelf()) {
             return List.of();
         }
-        Map<ClusterMember, Status> answers = askAll();
-        // This node may still have the former IP address of a restarted pod, which the leader reaches.
-        List<ClusterMember> down = membersAtStop.stream()
-                .filter(each -> !isSelf(each) && !answers.containsKey(each))
-                .filter(each -> answers.values().stream()
-                        .noneMatch(
-                                status -> status.followers().contains(each.id().value())))
-                .toList();
-        long othersOut = down.size()
-                + answers.entrySet().stream()
-                        .filter(each ->
-                                !isSelf(each.getKey()) && each.getValue().stopping())
-                        .count();
-        boolean wholeClusterStops = answers.values().stream().allMatch(Status::stopping);
-        if (othersOut == 0 || wholeClusterStops) {
+        Map<ClusterMember, PodState> others = PodState.ask(group, membersAtStop, membership.self(), threads);
+        boolean stopsAlone =
+                others.values().stream().allMatch(each -> each == PodState.RUNNING || each == PodState.HEARD);
+        if (stopsAlone || PodState.allStop(others.values())) {
             return List.of();
         }
-        List<ClusterMember> surplus = new ArrayList<>(down);
-        surplus.retainAll(removable);
+        List<ClusterMember> surplus = new ArrayList<>(removable);
+        surplus.removeIf(each -> others.get(each) != PodState.DOWN);
         removable.stream().filter(this::isSelf).forEach(surplus::add);
         return surplus;
-    }
-
-    private Map<ClusterMember, Status> askAll() {
-        Map<ClusterMember, CompletableFuture<Optional<Status>>> calls = new HashMap<>();
-        for (ClusterMember member : membersAtStop) {
-            calls.put(member, CompletableFuture.supplyAsync(() -> group.tryStatus(member), threads));
-        }
-        Map<ClusterMember, Status> answers = new HashMap<>();
-        calls.forEach((member, call) -> call.join().ifPresent(status -> answers.put(member, status)));
-        return answers;
     }
 
     private void removeInOrder(List<ClusterMember> members, CompletableFuture<@Nullable Void> done) {
@@ -209,7 +186,7 @@ final class ScaleDown {
     }
 
     /** The addresses of pods differ only in their ordinals. */
-    private static List<ClusterMember> removable(List<ClusterMember> members) {
+    static List<ClusterMember> removable(List<ClusterMember> members) {
         return members.stream()
                 .sorted(Comparator.comparingInt(
                                 (ClusterMember each) -> each.http().length())

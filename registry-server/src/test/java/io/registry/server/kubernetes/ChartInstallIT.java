@@ -106,6 +106,19 @@ class ChartInstallIT {
         host.run("helm rollback old");
     }
 
+    @Test
+    void refusesAnImageThatWouldStopAPodWhichTheMajorityNeeds() {
+        host.run("helm install three docker/chart");
+        ready("three-1", "three-2");
+
+        assertRefused("three --set image=registry.invalid/other", "three-0: not ready, so the majority needs three-2");
+
+        host.run("helm upgrade three docker/chart --set image=registry.invalid/other --set updateStrategy=OnDelete");
+        assertThat(pod("three-2").at("/spec/containers/0/image").asString()).endsWith("/registry-server");
+        ready("three-0");
+        host.run("helm upgrade three docker/chart --reuse-values --set updateStrategy=RollingUpdate");
+    }
+
     private static void assertRefused(String upgrade, String message) {
         Terminal.Result result = host.attempt("helm upgrade --reuse-values " + upgrade + " docker/chart");
 

@@ -115,6 +115,10 @@ final class Release implements AutoCloseable {
         }
     }
 
+    void awaitWrites() {
+        workloads.forEach(Workload::awaitWrite);
+    }
+
     /** Returns a field of each pod. */
     List<String> ofPods(String field) {
         return namespace

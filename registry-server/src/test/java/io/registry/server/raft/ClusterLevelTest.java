@@ -170,8 +170,8 @@ class ClusterLevelTest {
                     case RaftPortMessages.HELLO ->
                         RaftPortMessages.encode(new RaftPortMessages.Hello(node.member, known, 0, List.of()));
                     case RaftPortMessages.STATUS ->
-                        RaftPortMessages.encode(
-                                new RaftPortMessages.Status(level, true, Long.MAX_VALUE, false, List.of()));
+                        RaftPortMessages.encode(new RaftPortMessages.Status(
+                                level, true, Long.MAX_VALUE, false, false, false, List.of()));
                     case RaftPortMessages.COMMIT_INDEX ->
                         RaftPortMessages.encodeOutcomes(List.of(RaftPortMessages.Outcome.refused(Refusal.noLeader())));
                     default -> throw new IOException("request type: " + kind);

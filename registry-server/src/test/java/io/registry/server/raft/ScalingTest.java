@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.core.member.ClusterMember;
 import io.registry.server.core.member.MemberLookup;
+import io.registry.server.raft.port.RaftPortClient;
+import io.registry.server.raft.port.RaftPortMessages;
 import io.registry.server.storage.NodeIdentity;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.FileSearch;
@@ -16,11 +18,14 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -36,6 +41,8 @@ import org.junit.jupiter.api.io.TempDir;
 class ScalingTest {
 
     private record Pod(NodeIdentity identity, LogFixture fixture) {}
+
+    private static final Executor OWN_THREAD = task -> new Thread(task).start();
 
     private final List<Integer> ports =
             Stream.generate(Ports::free).limit(9).sorted().toList();
@@ -75,6 +82,65 @@ class ScalingTest {
                     .<Predicate<String>>map(pod -> pod.fixture()::has)
                     .toList());
         }
+    }
+
+    @Test
+    void aPodThatTheMajorityNeedsStopsOnlyWhenTheMissingOneIsBack() {
+        scale(3);
+        kill(0);
+        awaitSilent();
+
+        CompletableFuture<Void> stopped = askToStop(2).get(0);
+
+        awaitWaiting(2);
+        pod(1).fixture().insist(LogFixture.put(++writes));
+        assertThat(stopped).isNotDone();
+        start(0);
+        hurryUntil("the stop", stopped::isDone);
+        awaitMembers(3);
+    }
+
+    @Test
+    @Tag("long")
+    void ofTwoPodsThatAreAskedAtOnceOneWaitsUntilTheWholeClusterStops() {
+        scale(3);
+
+        List<CompletableFuture<Void>> stopped = askToStop(1, 2);
+
+        hurryUntil("a stop", () -> pods.size() < 3);
+        int left = pods.containsKey(1) ? 1 : 2;
+        awaitSilent();
+        awaitWaiting(left);
+        awaitMembers(3);
+        terminate(0);
+        hurryUntil("the other stop", () -> stopped.stream().allMatch(CompletableFuture::isDone));
+    }
+
+    @Test
+    @Tag("long")
+    void theLastOfFivePodsWaitsWhileTwoOfTheFirstAreDown() {
+        scale(5);
+        kill(0);
+        kill(1);
+        awaitSilent();
+
+        CompletableFuture<Void> stopped = askToStop(4).get(0);
+
+        awaitWaiting(4);
+        start(0);
+        hurryUntil("the stop", stopped::isDone);
+        awaitMembers(4);
+    }
+
+    @Test
+    @Tag("long")
+    void aPodWithoutAMajorityStops() {
+        scale(3);
+        kill(0);
+        kill(1);
+        Await.until("they are missed", SOON, () -> log(2).member().followers().isEmpty());
+
+        terminate(2);
     }
 
     @Test
@@ -208,7 +274,9 @@ class ScalingTest {
                 "three members",
                 SOON,
                 () -> pods.keySet().stream().allMatch(each -> members(each).size() == 3));
-        IntStream.of(2, 1, 0).forEach(this::terminate);
+        terminate(2);
+        // Their hosts do not wait for as long as they would.
+        IntStream.of(1, 0).forEach(this::kill);
     }
 
     private void scale(int wanted) {
@@ -225,11 +293,39 @@ class ScalingTest {
     }
 
     private void terminate(int... ordinals) {
-        IntStream.of(ordinals).forEach(each -> log(each).announceStop());
-        assertThat(CompletableFuture.allOf(IntStream.of(ordinals)
-                        .mapToObj(each -> log(each).leaveIfScaledDown().thenRunAsync(() -> kill(each)))
-                        .toArray(CompletableFuture<?>[]::new)))
+        assertThat(CompletableFuture.allOf(askToStop(ordinals).toArray(CompletableFuture<?>[]::new)))
                 .succeedsWithin(SOON);
+    }
+
+    private List<CompletableFuture<Void>> askToStop(int... ordinals) {
+        IntStream.of(ordinals).forEach(each -> log(each).announceStop());
+        return IntStream.of(ordinals)
+                .mapToObj(each -> CompletableFuture.runAsync(log(each)::awaitDispensable, OWN_THREAD)
+                        .thenCompose(free -> log(each).leaveIfScaledDown())
+                        .thenRunAsync(() -> kill(each), OWN_THREAD))
+                .toList();
+    }
+
+    /** Lets the time of the pods pass quickly. */
+    private void hurryUntil(String what, BooleanSupplier condition) {
+        Await.until(what, SOON, Duration.ofMillis(100), () -> {
+            pods.values()
+                    .forEach(pod -> pod.fixture().skippedNanos.addAndGet(MajorityGuard.SETTLED_AFTER.toNanos() / 20));
+            return condition.getAsBoolean();
+        });
+    }
+
+    private void awaitWaiting(int ordinal) {
+        var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), ports.get(ordinal));
+        Await.until("pod " + ordinal + " puts off its stop", SOON, () -> {
+            try (RaftPortClient client = new RaftPortClient(
+                    address, GroupFixture.HOSTS, GroupFixture.SECRET, null, GroupFixture.blankNode())) {
+                return RaftPortMessages.status(client.call(RaftPortMessages.STATUS, new byte[0], (int) SOON.toMillis()))
+                        .waiting();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
     }
 
     /** Also checks that the cluster takes a write, and that each pod has all earlier ones. */

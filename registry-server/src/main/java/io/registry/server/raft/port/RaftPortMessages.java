@@ -60,10 +60,18 @@ public final class RaftPortMessages {
      * @param hasRoom whether its disk has room for writes
      * @param historyRoom see {@code DiskBudget.lastingHistoryMax}
      * @param stopping whether it is a pod that has begun to stop
+     * @param waiting whether it is a pod that puts off its stop for the majority
+     * @param starting whether its state has not caught up
      * @param followers see {@code RaftMember.followers}
      */
     public record Status(
-            int featureLevel, boolean hasRoom, long historyRoom, boolean stopping, List<String> followers) {}
+            int featureLevel,
+            boolean hasRoom,
+            long historyRoom,
+            boolean stopping,
+            boolean waiting,
+            boolean starting,
+            List<String> followers) {}
 
     /**
      * The response to {@link #HELLO}.
@@ -142,6 +150,8 @@ public final class RaftPortMessages {
                 .setHasRoom(status.hasRoom())
                 .setHistoryRoom(status.historyRoom())
                 .setStopping(status.stopping())
+                .setWaiting(status.waiting())
+                .setStarting(status.starting())
                 .addAllFollower(status.followers())
                 .build()
                 .toByteArray();
@@ -155,6 +165,8 @@ public final class RaftPortMessages {
                 status.getHasRoom(),
                 status.getHistoryRoom(),
                 status.getStopping(),
+                status.getWaiting(),
+                status.getStarting(),
                 List.copyOf(status.getFollowerList()));
     }
 
