@@ -34,6 +34,11 @@ enum SpringVersion {
 
     /** Returns that of the application: Spring of another generation, resolved by the Maven that runs the build. */
     String classPath(Path directory, String... mavenOptions) throws Exception {
+        return classPath(boot, cloud, eureka, directory, mavenOptions);
+    }
+
+    static String classPath(String boot, String cloud, String eureka, Path directory, String... mavenOptions)
+            throws Exception {
         Path result = directory.resolve("classpath");
         String home = System.getProperty("foreign.maven-home", "");
         List<String> command = new ArrayList<>(List.of(

@@ -9,6 +9,7 @@ import io.registry.api.model.Instance;
 import io.registry.client.RegistryClient;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -93,6 +94,24 @@ class SpringVersionsIT {
     void anApplicationWithAManagementPortOrLazyBeansIsFoundAndLeaves(String setting, @TempDir Path directory)
             throws Exception {
         assertFoundAndLeaves(SpringVersion.OLDEST, directory, setting);
+    }
+
+    @Test
+    void anOlderSpringBootIsNamed(@TempDir Path directory) throws Exception {
+        Path output = directory.resolve("output");
+        Process application = SpringVersion.java(
+                output,
+                SpringVersion.classPath("3.3.13", "4.1.6", "4.1.6", directory),
+                Main.class.getName(),
+                "--spring.main.web-application-type=none",
+                "--registry.client.enabled=false");
+        try {
+            Applications.await("ended", () -> !application.isAlive());
+
+            assertThat(SpringVersion.text(output)).contains("Spring Boot: 3.3.13 (expected: 3.5 or later");
+        } finally {
+            application.destroyForcibly();
+        }
     }
 
     private static void assertFoundAndLeaves(SpringVersion version, Path directory, String setting) throws Exception {
