@@ -39,6 +39,7 @@
     <module>registry-core</module>
     <module>registry-server</module>
     <module>registry-client</module>
+    <module>registry-client-shaded</module>
     <module>registry-junit</module>
     <module>registry-spring-boot-starter</module>
     <module>registry-grpc-resolver</module>

@@ -72,6 +72,19 @@
     </dependency>
     <dependency>
       <groupId>io.registry</groupId>
+      <artifactId>registry-client-shaded</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.registry</groupId>
       <artifactId>registry-distro</artifactId>
       <version>${project.version}</version>
       <type>pom</type>

@@ -6,7 +6,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,10 +23,10 @@ import org.w3c.dom.Element;
 import org.w3c.dom.Node;
 
 /**
- * Lists the libraries in the server's jar with the licences that their poms declare, followed by every licence and
+ * Lists the libraries that a jar bundles with the licences that their poms declare, followed by every licence and
  * notice file that they carry, and those that we keep for libraries that leave theirs out. Fails for a library with no
- * text, unless it has our own licence. The build runs this file as a script, with the jar, Maven's runtime class path,
- * the directory of the kept texts and the file to write.
+ * text, unless it has our own licence. The build runs this file as a script, with a heading, a class path from Maven,
+ * the directory of the kept texts and the file to write. It lists the whole class path, unless the server's jar follows.
  *
  * <p>If a library leaves its licence or {@code NOTICE} out of its jar, copy the text from its sources to
  * {@code licences/NAME.txt}, which covers {@code NAME-*.jar}. Check this yourself for a library under Apache 2.0.
@@ -39,7 +38,7 @@ final class ThirdPartyNotices {
     private static final Pattern LEGAL = Pattern.compile("(?i).*(licen[sc]e|notice|copying)[^/]*(?<!\\.class)");
     private static final Pattern APACHE_2 = Pattern.compile("Apache.*2\\.0");
 
-    private final Map<String, Path> classPath = new HashMap<>();
+    private final Map<String, Path> classPath = new TreeMap<>();
     private final Map<String, List<String>> licencesByLibrary = new TreeMap<>();
     private final Map<String, List<String>> placesByText = new LinkedHashMap<>();
     private final Set<String> librariesWithText = new HashSet<>();
@@ -49,13 +48,25 @@ final class ThirdPartyNotices {
         for (String each : args[1].split(File.pathSeparator)) {
             notices.classPath.put(Path.of(each).getFileName().toString(), Path.of(each));
         }
-        notices.read(args[0]);
-        notices.readKept(Path.of(args[2]));
+        boolean server = args.length > 4;
+        if (server) {
+            notices.readServer(args[4]);
+        } else {
+            notices.readClassPath();
+        }
+        notices.readKept(Path.of(args[2]), server);
         notices.referToOurLicence();
-        Files.writeString(Path.of(args[3]), notices.text());
+        Files.writeString(Path.of(args[3]), notices.text(args[0]));
     }
 
-    private void read(String server) throws Exception {
+    private void readClassPath() throws Exception {
+        for (Map.Entry<String, Path> library : classPath.entrySet()) {
+            licencesByLibrary.put(library.getKey(), declaredBy(library.getValue()));
+            readLibrary(library.getKey(), new ZipInputStream(Files.newInputStream(library.getValue())));
+        }
+    }
+
+    private void readServer(String server) throws Exception {
         try (ZipFile jar = new ZipFile(server)) {
             List<String> names = new ArrayList<>(jar.stream().map(ZipEntry::getName).toList());
             Collections.sort(names);
@@ -89,7 +100,7 @@ final class ThirdPartyNotices {
     }
 
     /** {@code NAME.txt} belongs to every library whose file's name starts with {@code NAME-}. */
-    private void readKept(Path directory) throws IOException {
+    private void readKept(Path directory, boolean usesAll) throws IOException {
         try (Stream<Path> files = Files.list(directory)) {
             for (Path file : files.sorted().toList()) {
                 String name = file.getFileName().toString();
@@ -97,7 +108,7 @@ final class ThirdPartyNotices {
                 List<String> libraries = licencesByLibrary.keySet().stream()
                         .filter(library -> library.startsWith(prefix))
                         .toList();
-                if (libraries.isEmpty()) {
+                if (usesAll && libraries.isEmpty()) {
                     throw new IllegalStateException(file + ": unused (expected: a library " + prefix + "*.jar)");
                 }
                 for (String library : libraries) {
@@ -150,9 +161,8 @@ final class ThirdPartyNotices {
         return declared;
     }
 
-    private String text() {
-        StringBuilder out = new StringBuilder("registry-server.jar contains these libraries. They are unchanged, except that\n"
-                + "ratis-thirdparty-misc lacks its gRPC, its native libraries and most of its Netty.\n");
+    private String text(String heading) {
+        StringBuilder out = new StringBuilder(heading).append('\n');
         licencesByLibrary.forEach((library, licences) -> {
             out.append('\n').append(library).append('\n');
             licences.forEach(licence -> out.append("    ").append(licence).append('\n'));

@@ -18,10 +18,11 @@
     <mkdir dir="${stage}"/>
     <java sourcefile="${module}/src/release/ThirdPartyNotices.java" fork="true" failonerror="true">
       <jvmarg line="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC"/>
-      <arg file="${target}/registry-server.jar"/>
+      <arg value="registry-server.jar contains these libraries. They are unchanged, except that ratis-thirdparty-misc lacks its gRPC, its native libraries and most of its Netty."/>
       <arg pathref="maven.runtime.classpath"/>
       <arg file="${module}/src/release/licences"/>
       <arg file="${stage}/THIRD-PARTY-NOTICES.txt"/>
+      <arg file="${target}/registry-server.jar"/>
     </java>
     <java sourcefile="${module}/src/release/FinishJar.java" fork="true" failonerror="true">
       <jvmarg line="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Duser.timezone=UTC"/>

@@ -28,6 +28,7 @@ class JarsIT {
         "registry-api, registry.api",
         "registry-proto, registry.proto",
         "registry-client, registry.client",
+        "registry-client-shaded, registry.client.shaded",
         "registry-junit, registry.junit",
         "registry-grpc-resolver, registry.grpc.resolver",
         "registry-spring-boot-starter, registry.spring.boot.starter"
@@ -60,6 +61,26 @@ class JarsIT {
                         .asString(StandardCharsets.UTF_8)
                         .contains("Apache Tomcat");
             }
+        }
+    }
+
+    /** A library that gRPC newly brings needs a relocation. */
+    @Test
+    void theShadedClientHasOnlyOurPackagesAndNamesItsLibraries() throws IOException {
+        Path path =
+                Repository.root().resolve("registry-client-shaded/target/registry-client-shaded-" + VERSION + ".jar");
+
+        try (JarFile jar = new JarFile(path.toFile())) {
+            assertThat(jar.stream().map(JarEntry::getName))
+                    .filteredOn(name ->
+                            !name.matches(".*/|(io/registry/(client|shaded)/|META-INF/services/io.registry.shaded).*"))
+                    .containsExactlyInAnyOrder(
+                            "META-INF/MANIFEST.MF", "META-INF/LICENSE", "META-INF/THIRD-PARTY-NOTICES.txt");
+            assertThat(jar.getInputStream(jar.getJarEntry("META-INF/THIRD-PARTY-NOTICES.txt")))
+                    .asString(StandardCharsets.UTF_8)
+                    .contains("\ngrpc-core-", "\nguava-", "\ngson-", "\nperfmark-api-", "\njackson-core-")
+                    .contains("The gRPC Authors", "The Netty Project")
+                    .doesNotContain("slf4j");
         }
     }
 

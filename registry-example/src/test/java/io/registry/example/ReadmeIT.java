@@ -5,14 +5,12 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
-import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -20,7 +18,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.slf4j.Logger;
 
 /**
  * Runs the ways of use that the READMEs show. Each test has a network with only loopback, so the programs take the
@@ -29,7 +26,6 @@ import org.slf4j.Logger;
 @Tag("delivery")
 class ReadmeIT {
 
-    private static final String VERSION = System.getProperty("tests.project.version");
     private static final Duration SOON = Duration.ofSeconds(90);
 
     /** The JDK of the tests comes first. A user other than root may lack the directory of {@code ip}. */
@@ -95,7 +91,7 @@ class ReadmeIT {
     @ParameterizedTest(name = "{index}")
     @MethodSource("readmes")
     void theJarServesTheJavaExampleAndCurl(Uses readme) throws Exception {
-        String classPath = resolve(readme.dependency());
+        String classPath = MavenProject.classPath(directory, readme.dependency());
         Files.writeString(directory.resolve("Example.java"), """
                 import io.registry.api.NamingService;
                 import io.registry.client.RegistryClient;
@@ -144,60 +140,6 @@ class ReadmeIT {
         for (String other : List.of("127.0.0.2", "127.0.0.3")) {
             await().atMost(SOON)
                     .untilAsserted(() -> assertThat(run(list, other)).matches(list::shows, list.output()));
-        }
-    }
-
-    /** Returns the class path that Maven gives to a project with this dependency. */
-    private String resolve(String dependency) throws IOException, URISyntaxException {
-        Files.writeString(directory.resolve("pom.xml"), """
-                <project>
-                  <modelVersion>4.0.0</modelVersion>
-                  <groupId>shop</groupId><artifactId>orders</artifactId><version>1</version>
-                  <dependencies>%s</dependencies>
-                </project>
-                """.formatted(dependency));
-        String plugin = Pattern.compile("<dependency-plugin.version>(.+)</")
-                .matcher(Files.readString(Repository.root().resolve("pom.xml")))
-                .results()
-                .findFirst()
-                .orElseThrow()
-                .group(1);
-        Child maven = startOutside("exec mvn -B -q '-Dmaven.repo.local=" + install() + "' -Dmdep.outputFile=classpath"
-                + " org.apache.maven.plugins:maven-dependency-plugin:" + plugin + ":build-classpath");
-        assertThat(maven.awaitEnd()).as(maven::output).isZero();
-        return Files.readString(directory.resolve("classpath"));
-    }
-
-    /**
-     * Returns a local repository with the poms and jars that {@code mvn install} would copy. All other groups are links to
-     * the developer's local repository, so that Maven need not download them again.
-     */
-    private Path install() throws IOException, URISyntaxException {
-        Path slf4j = Path.of(
-                Logger.class.getProtectionDomain().getCodeSource().getLocation().toURI());
-        Path developers = slf4j.resolveSibling("../../../..").normalize();
-        Path local = directory.resolve("repository");
-        linkAllBut("io", developers, local);
-        linkAllBut("registry", developers.resolve("io"), local.resolve("io"));
-        for (String artifact : List.of("registry", "registry-api", "registry-proto", "registry-client")) {
-            boolean parent = artifact.equals("registry");
-            Path target = Repository.root().resolve(parent ? "target" : artifact + "/target");
-            Path installed = Files.createDirectories(local.resolve("io/registry/" + artifact + "/" + VERSION));
-            String name = artifact + "-" + VERSION;
-            Files.copy(target.resolve(".flattened-pom.xml"), installed.resolve(name + ".pom"));
-            if (!parent) {
-                Files.copy(target.resolve(name + ".jar"), installed.resolve(name + ".jar"));
-            }
-        }
-        return local;
-    }
-
-    private static void linkAllBut(String name, Path from, Path to) throws IOException {
-        Files.createDirectories(to);
-        try (Stream<Path> entries = Files.list(from)) {
-            for (Path entry : entries.filter(each -> !each.endsWith(name)).toList()) {
-                Files.createSymbolicLink(to.resolve(entry.getFileName()), entry);
-            }
         }
     }
 

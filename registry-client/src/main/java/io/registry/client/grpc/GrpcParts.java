@@ -16,7 +16,8 @@ final class GrpcParts {
         }
         return "incompatible gRPC artifacts: grpc-api " + version(ManagedChannel.class) + ", grpc-core "
                 + version(GrpcUtil.class) + ", grpc-netty-shaded " + version(NettyChannelBuilder.class)
-                + " (expected: one version of all, 1.63 or later, as grpc-bom sets it): " + failure;
+                + " (expected: one version of all, 1.63 or later, as grpc-bom sets it; or use registry-client-shaded): "
+                + failure;
     }
 
     private static String version(Class<?> of) {
