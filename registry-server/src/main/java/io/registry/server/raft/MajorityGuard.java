@@ -69,7 +69,7 @@ final class MajorityGuard {
                 && need != Need.ALL_STOP
                 && nanos.getAsLong() - neededNanos < SETTLED_AFTER.toNanos()) {
             // Pods that wait in step would announce their stops together again and again.
-            long pause = POLL_MILLIS + Math.floorMod(nanos.getAsLong(), POLL_MILLIS);
+            int pause = POLL_MILLIS + Math.floorMod(nanos.getAsLong(), POLL_MILLIS);
             new CompletableFuture<Boolean>()
                     .completeOnTimeout(true, pause, TimeUnit.MILLISECONDS)
                     .join();
