@@ -358,6 +358,27 @@ class ConfigOperatorTest {
         assertThat(entry().text()).isEqualTo("late");
     }
 
+    @Test
+    void aReleaseGoesOnAfterAStopUnlessItHasAnotherTextOrWasPromoted() {
+        GrayOperator gray = configuration.gray();
+        publish(text("old"), "");
+        await(gray.publish(ALICE, KEY, percent("r"), text("gray"), Precondition.ANY));
+        publish(text("hotfix"), "");
+        await(gray.stop(ALICE, KEY, "r", Precondition.ANY, "", ForcedRefresh.NONE));
+        await(gray.publish(ALICE, KEY, percent("r"), text("gray"), Precondition.ANY));
+
+        assertThatThrownBy(() -> await(gray.promote(ALICE, KEY, "r", Precondition.ANY, Precondition.ANY, "")))
+                .hasMessageContaining("edited after");
+
+        await(gray.stop(ALICE, KEY, "r", Precondition.ANY, "", ForcedRefresh.NONE));
+        await(gray.publish(ALICE, KEY, percent("r"), text("merged"), Precondition.ANY));
+        await(gray.promote(ALICE, KEY, "r", Precondition.ANY, Precondition.ANY, ""));
+        publish(text("later"), "");
+        await(gray.publish(ALICE, KEY, percent("r"), text("merged"), Precondition.ANY));
+        await(gray.promote(ALICE, KEY, "r", Precondition.ANY, Precondition.ANY, ""));
+        assertThat(entry().text()).isEqualTo("merged");
+    }
+
     private ConfigOperator member(int level, int versions, long aheadMillis) {
         store.apply(FeatureLevel.commit(level));
         return new ConfigOperator(

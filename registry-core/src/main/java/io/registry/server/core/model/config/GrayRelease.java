@@ -1,6 +1,8 @@
 package io.registry.server.core.model.config;
 
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +18,8 @@ public record GrayRelease(GrayRule rule, ConfigEntry entry) {
     }
 
     /**
-     * Returns whether a promotion would replace a text that was written after this release began.
+     * Returns whether a promotion would replace a text that was written after this release began. A release that
+     * was stopped, and started again with the same text, goes on.
      *
      * @param versions those of the entry, the newest first
      */
@@ -25,17 +28,39 @@ public record GrayRelease(GrayRule rule, ConfigEntry entry) {
             return false;
         }
         String base = plain.md5();
+        Set<String> laterBases = new HashSet<>();
+        ConfigEntry begun = entry;
+        // The first text of the release, once its start has been passed.
+        ConfigEntry first = null;
         for (ConfigVersion version : versions) {
             boolean created = version.change() == ConfigVersion.Change.CREATED;
+            laterBases.add(base);
             if (version.gray() == null) {
                 base = created ? "" : version.entry().md5();
-            } else if (created && version.grayName().equals(name())) {
-                return !base.equals(plain.md5());
+            } else if (version.grayName().equals(name())) {
+                if (first != null) {
+                    if (!mayBeSameText(first, version.entry())
+                            || laterBases.contains(version.entry().md5())) {
+                        return false;
+                    }
+                    begun = version.entry();
+                }
+                if (created && !base.equals(plain.md5())) {
+                    return true;
+                }
+                first = created ? version.entry() : null;
             }
         }
-        // The start has left the history. It is dated after the base text of that time, and StateEditor keeps
+        // The start may have left the history. It is dated after the base text of that time, and StateEditor keeps
         // it from being dated after a later one.
-        return plain.changedMillis() >= entry.createdMillis();
+        return first == null && plain.changedMillis() >= begun.createdMillis();
+    }
+
+    /** Encrypting a text again changes its MD5. */
+    private static boolean mayBeSameText(ConfigEntry one, ConfigEntry other) {
+        return one.md5().equals(other.md5())
+                || (!one.encryptedDataKey().isEmpty()
+                        && one.content().length() == other.content().length());
     }
 
     /** Returns this release with another time of its start. */
