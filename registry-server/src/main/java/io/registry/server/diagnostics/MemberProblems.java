@@ -66,11 +66,16 @@ public final class MemberProblems implements ProblemSource {
                     .filter(member -> member.id().equals(membership.self()))
                     .forEach(self -> found.accept(Reason.NO_REPLICATION.critical(
                             self.http(), Map.of("address", replicationAddress.apply(self)))));
-        } else if (!status.majority()) {
+        } else if (!status.majority() || isAloneOfTwo(status)) {
             Map<String, ?> values = Map.of("needed", members / 2 + 1, "total", members);
             found.accept(Reason.NO_MAJORITY.critical(address(membership.self()), values));
         }
         status.peers().forEach(peer -> between(peer, onlyRaft, found));
+    }
+
+    /** Replication goes on with one member of two, but Raft does not. */
+    private boolean isAloneOfTwo(DistroStatus status) {
+        return status.peers().stream().noneMatch(peer -> peer.member().up()) && !hasRaftMajority();
     }
 
     private boolean hasRaftMajority() {
