@@ -18,15 +18,20 @@ public final class Expiry {
 
     /** Returns the requested expiry in epoch milliseconds, or {@link InstanceOverride#NEVER}. */
     public static long read(Params params, long now) {
-        String at = params.sent(AT);
+        return read(params, now, AT, AFTER);
+    }
+
+    /** The same for another pair of parameters. */
+    public static long read(Params params, long now, Param<Long> atMillis, Param<Long> afterSeconds) {
+        String at = params.sent(atMillis);
         if (at != null) {
-            params.refuse("not beside expiresAtMillis", AFTER);
-            return inRange(AT, at, now + 1, now + OverrideOperator.TERM_MAX.toMillis());
+            params.refuse("not beside " + atMillis.name(), afterSeconds);
+            return inRange(atMillis, at, now + 1, now + OverrideOperator.TERM_MAX.toMillis());
         }
-        String after = params.sent(AFTER);
+        String after = params.sent(afterSeconds);
         return after == null
                 ? InstanceOverride.NEVER
-                : now + 1_000 * inRange(AFTER, after, 1, OverrideOperator.TERM_MAX.toSeconds());
+                : now + 1_000 * inRange(afterSeconds, after, 1, OverrideOperator.TERM_MAX.toSeconds());
     }
 
     /** Returns an expiry for a response, which omits {@link InstanceOverride#NEVER}. */

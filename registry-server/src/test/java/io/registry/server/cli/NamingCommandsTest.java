@@ -312,9 +312,15 @@ class NamingCommandsTest {
                         "/v3/admin/ns/override?serviceName=G1@@orders&ip=127.66.2.1&port=80&scope=address&weight=7&namespaceId="
                                 + shell.namespace())
                 .ok();
-        assertThat(shell.run("disable G1@@orders 127.66.2.1:80 --for 1h").is(2).err())
-                .contains("weight");
-        assertThat(state("orders")).isEqualTo("serving");
+        shell.ok("disable G1@@orders 127.66.2.1:80 --for 1h");
+        assertThat(state("orders")).isEqualTo("disabled");
+        shell.ok("disable G1@@orders 127.66.2.1:80 --for 1s");
+        Await.until("its end", Duration.ofSeconds(30), () -> state("orders").equals("serving"));
+        assertThat(server.http()
+                        .get("/v3/admin/ns/override/list", "namespaceId", shell.namespace())
+                        .ok())
+                .contains("\"weight\":7.0")
+                .doesNotContain("enabled", "expiresAtMillis");
     }
 
     private String state(String service) {

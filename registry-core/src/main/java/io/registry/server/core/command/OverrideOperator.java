@@ -12,6 +12,7 @@ import io.registry.server.core.model.naming.InstanceOverride;
 import io.registry.server.core.model.naming.InstancePatch;
 import io.registry.server.core.model.naming.OverrideTarget;
 import io.registry.server.core.persistent.CommandResult;
+import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.core.persistent.NamingCommand;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentLog;
@@ -82,6 +83,16 @@ public final class OverrideOperator {
      */
     public CompletionStage<@Nullable Void> set(
             ServiceKey service, OverrideTarget target, InstancePatch set, long expiresAtMillis) {
+        return set(service, target, set, expiresAtMillis, expiresAtMillis);
+    }
+
+    /** The same, with another expiry for {@code enabled}, which needs a finalized upgrade. */
+    public CompletionStage<@Nullable Void> set(
+            ServiceKey service,
+            OverrideTarget target,
+            InstancePatch set,
+            long expiresAtMillis,
+            long enabledExpiresAtMillis) {
         Names.checkService(service);
         Names.checkReference(target.ip(), target.port());
         InstanceAcceptance.checkPatch(set);
@@ -89,14 +100,15 @@ public final class OverrideOperator {
             throw invalid("nothing is set (expected: weight, enabled or metadata)");
         }
         long now = clock.wallMillis();
-        if (expiresAtMillis != InstanceOverride.NEVER
-                && (expiresAtMillis <= now || expiresAtMillis > now + TERM_MAX.toMillis())) {
-            throw invalid("end: " + expiresAtMillis + " (expected: after now, " + now + ", and within "
-                    + TERM_MAX.toDays() + " days)");
-        }
+        checkExpiry(expiresAtMillis, now);
+        checkExpiry(enabledExpiresAtMillis, now);
         Map<String, String> metadata = set.metadata() == null ? Map.of() : set.metadata();
-        InstanceOverride override = new InstanceOverride(set.weight(), set.enabled(), metadata, now, expiresAtMillis);
+        InstanceOverride override = new InstanceOverride(
+                set.weight(), set.enabled(), metadata, now, expiresAtMillis, enabledExpiresAtMillis);
         return log.whenCurrent(() -> {
+            if (override.hasTwoExpiries()) {
+                FeatureLevel.require(store.state(), FeatureLevel.VERSION_2_1, "an override with two expiries");
+            }
             OverrideTarget registered = asRegistered(service, target);
             if (registered == null && target.scope() == OverrideTarget.Scope.INCARNATION) {
                 throw new RegistryException(
@@ -114,6 +126,13 @@ public final class OverrideOperator {
                     ? put
                     : put.thenCompose(done -> drop(service, replaced)).thenAccept(dropped -> {});
         });
+    }
+
+    private static void checkExpiry(long millis, long now) {
+        if (millis != InstanceOverride.NEVER && (millis <= now || millis > now + TERM_MAX.toMillis())) {
+            throw invalid("end: " + millis + " (expected: after now, " + now + ", and within " + TERM_MAX.toDays()
+                    + " days)");
+        }
     }
 
     /** Returns a target in the spelling of the instance that it names, or null if it names none. */

@@ -117,6 +117,11 @@ public sealed interface NamingCommand extends PersistentCommand {
     /** Creates or replaces an override. */
     record PutOverride(ServiceKey service, OverrideTarget target, InstanceOverride override) implements NamingCommand {
         @Override
+        public int featureLevel() {
+            return override.hasTwoExpiries() ? FeatureLevel.VERSION_2_1 : FeatureLevel.BASELINE;
+        }
+
+        @Override
         public PersistentChange applyTo(StateEditor editor) {
             return editor.setOverride(service, target, override);
         }

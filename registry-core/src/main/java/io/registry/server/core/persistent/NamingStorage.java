@@ -380,6 +380,9 @@ public final class NamingStorage {
         if (override.enabled() != null) {
             out.setEnabled(override.enabled());
         }
+        if (override.hasTwoExpiries()) {
+            out.setEnabledExpiresAtMillis(override.enabledExpiresAtMillis());
+        }
         return out.build();
     }
 
@@ -389,7 +392,10 @@ public final class NamingStorage {
                 override.hasEnabled() ? override.getEnabled() : null,
                 fromPairs(override.getMetadataList()),
                 override.getSetAtMillis(),
-                override.getExpiresAtMillis());
+                override.getExpiresAtMillis(),
+                override.hasEnabledExpiresAtMillis()
+                        ? override.getEnabledExpiresAtMillis()
+                        : override.getExpiresAtMillis());
     }
 
     private static PersistentProto.InstancePatch toMessage(InstancePatch patch) {

@@ -92,21 +92,23 @@ public record PersistentState(
             return new Service(metadata, instances, clusters, newOverrides);
         }
 
-        /** Returns {@link InstanceOverride#NONE} if the override is absent or expired. */
+        /** Returns what has not expired of an override, or {@link InstanceOverride#NONE}. */
         public InstanceOverride override(OverrideTarget target, long wallMillis) {
             InstanceOverride override = overrides.get(target);
-            return override == null || override.isExpired(wallMillis) ? InstanceOverride.NONE : override;
+            return override == null ? InstanceOverride.NONE : override.at(wallMillis);
         }
 
-        /** Removes expired overrides; returns this object if there are none. */
+        /** Removes what has expired of the overrides. */
         public Service at(long wallMillis) {
             TreePMap<OverrideTarget, InstanceOverride> left = overrides;
             for (Map.Entry<OverrideTarget, InstanceOverride> each : overrides.entrySet()) {
                 if (each.getValue().isExpired(wallMillis)) {
                     left = left.minus(each.getKey());
+                } else if (each.getValue().hasExpiredPart(wallMillis)) {
+                    left = left.plus(each.getKey(), each.getValue().at(wallMillis));
                 }
             }
-            return left.size() == overrides.size() ? this : withOverrides(left);
+            return withOverrides(left);
         }
 
         /**

@@ -56,8 +56,7 @@ final class ServiceRestore {
                 .forEach(instance -> missing.add("instance " + instance.address()));
         saved.overrides().forEach((target, override) -> {
             InstanceOverride here = present.overrides().get(target);
-            boolean canEnd = override.expiresAtMillis() != InstanceOverride.NEVER
-                    || target.scope() == OverrideTarget.Scope.INCARNATION;
+            boolean canEnd = override.isExpired(Long.MAX_VALUE) || target.scope() == OverrideTarget.Scope.INCARNATION;
             if (here == null ? !canEnd : !here.equals(override)) {
                 missing.add("override of " + key.groupedName());
             }

@@ -204,11 +204,9 @@ public final class OverrideWatch implements Consumer<RegistryEvent> {
         service.expired = false;
         service.nextEndMillis = Long.MAX_VALUE;
         for (InstanceOverride override : overrides.values()) {
-            if (override.isExpired(wall)) {
-                service.expired = true;
-            } else if (override.expiresAtMillis() != InstanceOverride.NEVER) {
-                service.nextEndMillis = Math.min(service.nextEndMillis, override.expiresAtMillis());
-            }
+            service.expired |= override.isExpired(wall);
+            service.lapsed |= override.hasExpiredPart(wall);
+            service.nextEndMillis = Math.min(service.nextEndMillis, override.nextExpiry(wall));
         }
     }
 
@@ -239,8 +237,9 @@ public final class OverrideWatch implements Consumer<RegistryEvent> {
         if (service.nextEndMillis <= wall) {
             learnEnds(service, overrides, wall);
         }
-        if (service.expired) {
+        if (service.expired || service.lapsed) {
             services.endOverrides(key);
+            service.lapsed = false;
         }
         if (!log.leads()) {
             // Only the leader proposes removals. Followers track the same times, so they can take over.
@@ -335,6 +334,9 @@ public final class OverrideWatch implements Consumer<RegistryEvent> {
 
         /** Whether an expired override is still stored. */
         boolean expired;
+
+        /** Whether an expired part may still apply. It stays stored with the rest of its override. */
+        boolean lapsed;
 
         /** The next expiry, on the wall clock. */
         long nextEndMillis = Long.MAX_VALUE;

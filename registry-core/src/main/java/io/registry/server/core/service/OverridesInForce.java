@@ -38,19 +38,27 @@ record OverridesInForce(EventBus events, DistroClock clock) {
             InstanceOverride before = updated.get(target);
             InstanceOverride now = stored.get(target);
             if (now != null && !now.isExpired(wallMillis)) {
-                updated = now.equals(before) ? updated : updated.plus(target, now);
+                InstanceOverride left = now.at(wallMillis);
+                updated = left.equals(before) ? updated : updated.plus(target, left);
+                if (before != null && before.hasExpiredPart(wallMillis) && left.equals(before.at(wallMillis))) {
+                    report(key, target, "expired");
+                }
             } else if (before != null) {
                 updated = updated.minus(target);
-                events.publish(new RegistryEvent.OverrideEnded(
-                        key,
-                        target.scope().name().toLowerCase(Locale.ROOT),
-                        target.ip(),
-                        target.port(),
-                        target.cluster(),
-                        before.isExpired(wallMillis) ? "expired" : why(target, before, cause)));
+                report(key, target, before.isExpired(wallMillis) ? "expired" : why(target, before, cause));
             }
         }
         return updated;
+    }
+
+    private void report(ServiceKey key, OverrideTarget target, String cause) {
+        events.publish(new RegistryEvent.OverrideEnded(
+                key,
+                target.scope().name().toLowerCase(Locale.ROOT),
+                target.ip(),
+                target.port(),
+                target.cluster(),
+                cause));
     }
 
     private String why(OverrideTarget target, InstanceOverride ended, PersistentChange.Cause cause) {

@@ -746,12 +746,12 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
         TreePMap<OverrideTarget, InstanceOverride> before = state.stored().overrides();
         long wallMillis = clock.wallMillis();
         List<OverrideTarget> expired = before.entrySet().stream()
-                .filter(each -> each.getValue().isExpired(wallMillis))
+                .filter(each -> each.getValue().hasExpiredPart(wallMillis))
                 .map(Map.Entry::getKey)
                 .toList();
         if (!expired.isEmpty()) {
             PersistentState.Service stored = state.stored()
-                    .withOverrides(overrides.updated(key, before, expired, Map.of(), PersistentChange.Cause.OTHER));
+                    .withOverrides(overrides.updated(key, before, expired, before, PersistentChange.Cause.OTHER));
             publish(
                     entry,
                     new ServiceState(

@@ -317,6 +317,16 @@ class PersistentFormatTest {
     }
 
     @Test
+    void aSecondExpiryKeepsItsBytesAndNeedsItsLevel() throws IOException {
+        var command = new NamingCommand.PutOverride(
+                SERVICE, ADDRESS, new InstanceOverride(0.0, false, PAIRS, 11, 12, InstanceOverride.NEVER));
+        byte[] bytes = Golden.verified("command.PutOverride.twoExpiries", CommandCodec.encode(command));
+
+        assertThat(CommandCodec.decode(ByteBuffer.wrap(bytes))).isEqualTo(command);
+        assertThat(command.featureLevel()).isEqualTo(15);
+    }
+
+    @Test
     void aConditionalDeletionKeepsItsBytes() throws IOException {
         var command = new ConfigCommand.DeleteConfig(CONFIG, new Precondition.Md5OrAbsent("md5"), CONTEXT);
         byte[] bytes = Golden.verified("command.DeleteConfigIf", CommandCodec.encode(command));

@@ -17,6 +17,7 @@ import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.model.naming.InstanceOverride;
 import io.registry.server.core.model.naming.InstancePatch;
 import io.registry.server.core.model.naming.OverrideTarget;
+import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.core.persistent.NamingCommand;
 import io.registry.server.core.persistent.PersistentStore;
 import java.time.Duration;
@@ -347,6 +348,59 @@ class OverrideTest {
 
         assertThat(shown(core).enabled()).isTrue();
         assertThat(weight(core)).isEqualTo(7);
+    }
+
+    @Test
+    void aWeightAndADisablingEachEndAtTheirOwnTime() {
+        List<RegistryEvent> ends = ends();
+        register(one);
+        InstancePatch both = new InstancePatch(7.0, false, null);
+        long soon = core.time.wallMillis() + MINUTE.toMillis();
+        done(core.operators.overrides().set(orders, ADDRESS, both, InstanceOverride.NEVER, soon));
+
+        core.time.advance(MINUTE.minus(MILLI));
+        assertThat(shown(core).enabled()).isFalse();
+        core.time.advance(MILLI);
+        assertThat(shown(core).enabled()).isTrue();
+        core.time.advance(Duration.ofHours(1));
+        assertThat(weight(core)).isEqualTo(7);
+        assertThat(ends).hasSize(1);
+        assertThat(restarted()
+                        .store
+                        .state()
+                        .service(orders)
+                        .override(ADDRESS, core.time.wallMillis())
+                        .enabled())
+                .isNull();
+
+        soon = core.time.wallMillis() + MINUTE.toMillis();
+        done(core.operators.overrides().set(orders, ADDRESS, both, soon, soon + MINUTE.toMillis()));
+        core.time.advance(MINUTE);
+        assertThat(weight(core)).isEqualTo(1);
+        assertThat(shown(core).enabled()).isFalse();
+        core.time.advance(MINUTE);
+        assertThat(shown(core).enabled()).isTrue();
+        assertThat(core.store.state().services()).isEmpty();
+    }
+
+    @Test
+    void onlyTwoExpiriesWaitForTheUpgradeToBeFinalized() {
+        core.store.apply(FeatureLevel.commit(FeatureLevel.VERSION_2_0));
+        InstancePatch both = new InstancePatch(7.0, false, null);
+        long soon = core.time.wallMillis() + MINUTE.toMillis();
+
+        assertThatThrownBy(() -> core.operators
+                        .overrides()
+                        .set(orders, ADDRESS, both, InstanceOverride.NEVER, soon)
+                        .toCompletableFuture()
+                        .join())
+                .hasMessageContaining("needs feature level 15");
+        assertThat(core.store.state().services()).isEmpty();
+
+        set(ADDRESS, both, soon);
+        done(core.operators
+                .overrides()
+                .set(orders, ADDRESS, new InstancePatch(null, false, null), InstanceOverride.NEVER, soon));
     }
 
     @Test

@@ -54,11 +54,15 @@ final class OverrideRoutes {
             InstanceParams.OPTIONAL_IP,
             InstanceParams.OPTIONAL_PORT,
             InstanceParams.OPTIONAL_CLUSTER);
+    private static final Param<Long> ENABLED_AT =
+            Param.longInteger("enabledExpiresAtMillis", "When enabled ends, if not with the rest; 0 for never.");
+    private static final Param<Long> ENABLED_AFTER =
+            Param.longInteger("enabledExpiresAfterSeconds", "The same, instead of enabledExpiresAtMillis.");
     private static final Param<String> LISTED_IP = Param.text("ip", "Only overrides of this address.");
     private static final Param.Given<String> SORT = SortOrder.param(COLUMNS);
     private static final ParamGroup<Paging> PAGING = PageParams.positive(100);
 
-    /** It has the parts of the address that its scope uses, and the fields that it sets. */
+    /** It has the parts of the address that its scope uses, and the fields that it sets. {@code enabledExpiresAtMillis} is absent unless it differs; 0 is never. */
     record OverrideRow(
             String namespaceId,
             String groupName,
@@ -71,7 +75,8 @@ final class OverrideRoutes {
             @Nullable Boolean enabled,
             Map<String, String> metadata,
             long setAtMillis,
-            @Nullable Long expiresAtMillis) {}
+            @Nullable Long expiresAtMillis,
+            @Nullable Long enabledExpiresAtMillis) {}
 
     private final OverrideOperator overrides;
 
@@ -90,17 +95,32 @@ final class OverrideRoutes {
     private Operation setOperation() {
         return Operation.of("Sets weight, enabled or metadata on top of the registered values.", this::set)
                 .params(ServiceNames.SERVICE, TARGET, InstanceParams.PATCH, Expiry.AT, Expiry.AFTER)
+                .params(ENABLED_AT, ENABLED_AFTER)
                 .returns(String.class);
     }
 
     private Response set(HttpCall call) {
         Params params = call.params();
+        long now = overrides.nowMillis();
+        long expiry = Expiry.read(params, now);
         call.await(overrides.set(
                 params.get(ServiceNames.SERVICE),
                 params.get(TARGET),
                 params.get(InstanceParams.PATCH),
-                Expiry.read(params, overrides.nowMillis())));
+                expiry,
+                enabledExpiry(params, now, expiry)));
         return ResultBody.OK;
+    }
+
+    private static long enabledExpiry(Params params, long now, long ofRest) {
+        if (params.get(InstanceParams.PATCH).enabled() == null) {
+            params.refuse("none without enabled", ENABLED_AT, ENABLED_AFTER);
+        }
+        String at = params.sent(ENABLED_AT);
+        if (params.sent(ENABLED_AFTER) == null && (at == null || at.equals("0"))) {
+            return at == null ? ofRest : InstanceOverride.NEVER;
+        }
+        return Expiry.read(params, now, ENABLED_AT, ENABLED_AFTER);
     }
 
     private Operation removeOperation() {
@@ -157,7 +177,8 @@ final class OverrideRoutes {
                 override.enabled(),
                 override.metadata(),
                 override.setAtMillis(),
-                Expiry.orNull(override.expiresAtMillis()));
+                Expiry.orNull(override.expiresAtMillis()),
+                override.hasTwoExpiries() ? override.enabledExpiresAtMillis() : null);
     }
 
     private static OverrideTarget target(Params params) {

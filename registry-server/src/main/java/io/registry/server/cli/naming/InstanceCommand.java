@@ -44,28 +44,54 @@ public abstract class InstanceCommand extends ServiceCommand {
                 .toList();
     }
 
-    /** A call replaces the whole override, so it repeats what else that sets. */
-    final void rewrite(Terminal terminal, RemoteServer server, JsonNode override, Map<String, String> settings)
+    /**
+     * A call replaces the whole override, so it repeats the weight and the metadata, with their expiry.
+     *
+     * @param state {@code enabled} and its {@code expiresAfterSeconds}; empty to remove that part
+     */
+    final void rewrite(Terminal terminal, RemoteServer server, JsonNode override, Map<String, String> state)
             throws UsageError, IOException, InterruptedException {
-        Map<String, String> params = new HashMap<>(settings);
+        Map<String, String> params = new HashMap<>();
         if (override.path("weight").isNumber()) {
             params.put("weight", Json.text(override, "weight"));
         }
         if (!override.path("metadata").isEmpty()) {
             params.put("metadata", override.path("metadata").toString());
         }
-        Call call = about(terminal, params.isEmpty() ? "DELETE" : "PUT", "override")
-                .with((override.isObject() ? Address.of(override) : Address.parse(address, true)).params());
-        long expiry = override.path("expiresAtMillis").asLong(0);
-        if (expiry > 0 && !params.isEmpty() && !params.containsKey("expiresAfterSeconds")) {
+        boolean tunes = !params.isEmpty();
+        long expiry = tunes ? override.path("expiresAtMillis").asLong(0) : 0;
+        if (expiry > 0) {
             params.put("expiresAtMillis", Long.toString(expiry));
-            terminal.note("its override keeps its expiry, " + Table.time(expiry));
         }
-        params.putAll(
-                isOfIncarnation(override)
-                        ? Map.of("scope", "incarnation", "clusterName", Json.text(override, "clusterName"))
-                        : Map.of("scope", "address"));
-        server.call(call.with(params));
+        params.putAll(state);
+        String life = tunes ? params.remove("expiresAfterSeconds") : null;
+        Call call = about(terminal, params.isEmpty() ? "DELETE" : "PUT", "override")
+                .with((override.isObject() ? Address.of(override) : Address.parse(address, true)).params())
+                .with(
+                        isOfIncarnation(override)
+                                ? Map.of("scope", "incarnation", "clusterName", Json.text(override, "clusterName"))
+                                : Map.of("scope", "address"))
+                .with(params);
+        if (life == null && (state.isEmpty() || expiry == 0)) {
+            server.call(call);
+            return;
+        }
+        try {
+            server.call(
+                    life == null
+                            ? call.with("enabledExpiresAtMillis", 0)
+                            : call.with("enabledExpiresAfterSeconds", life));
+        } catch (RemoteException e) {
+            // An upgrade must not keep an instance in traffic. This, and the check below, go in 2.2.0.
+            if (life != null || !e.reason().contains("needs feature level")) {
+                throw e;
+            }
+            server.call(call);
+        }
+        if (overrides(terminal, server).stream().noneMatch(each -> each.has("enabledExpiresAtMillis"))) {
+            terminal.note("until the upgrade is finalized, it is disabled for as long as its weight or metadata last: "
+                    + (expiry == 0 ? "without an end" : "until " + Table.time(expiry)));
+        }
     }
 
     private static boolean isOfIncarnation(JsonNode override) {
@@ -134,11 +160,6 @@ public abstract class InstanceCommand extends ServiceCommand {
                     .filter(override -> !isOfIncarnation(override))
                     .findFirst()
                     .orElse(MissingNode.getInstance());
-            if (!expiry.isEmpty()
-                    && (ofAddress.has("weight") || !ofAddress.path("metadata").isEmpty())) {
-                throw new CommandFailure("--for: would also end the weight or metadata of this address's override"
-                        + " (expected: no --for, and enable later)");
-            }
             Address target = Address.of(known.path("instance"));
             long others = instances(terminal, server).stream()
                     .filter(row -> Json.text(row, "state").equals("serving")

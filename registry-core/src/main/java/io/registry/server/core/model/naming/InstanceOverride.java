@@ -14,14 +14,16 @@ import org.jspecify.annotations.Nullable;
  * @param enabled null keeps the registered value
  * @param metadata overrides the registered metadata key by key
  * @param setAtMillis the last update; also serves as the override's version
- * @param expiresAtMillis may be {@link #NEVER}
+ * @param expiresAtMillis of weight and metadata; may be {@link #NEVER}
+ * @param enabledExpiresAtMillis of {@code enabled}. The two differ only if both parts are set
  */
 public record InstanceOverride(
         @Nullable Double weight,
         @Nullable Boolean enabled,
         Map<String, String> metadata,
         long setAtMillis,
-        long expiresAtMillis) {
+        long expiresAtMillis,
+        long enabledExpiresAtMillis) {
 
     /** No expiry. */
     public static final long NEVER = 0;
@@ -30,15 +32,63 @@ public record InstanceOverride(
 
     public InstanceOverride {
         metadata = OrderedMaps.copyOf(metadata);
+        if (enabled == null) {
+            enabledExpiresAtMillis = expiresAtMillis;
+        } else if (weight == null && metadata.isEmpty()) {
+            expiresAtMillis = enabledExpiresAtMillis;
+        }
+    }
+
+    /** An override that expires as a whole. */
+    public InstanceOverride(
+            @Nullable Double weight,
+            @Nullable Boolean enabled,
+            Map<String, String> metadata,
+            long setAtMillis,
+            long expiresAtMillis) {
+        this(weight, enabled, metadata, setAtMillis, expiresAtMillis, expiresAtMillis);
     }
 
     public boolean isEmpty() {
         return weight == null && enabled == null && metadata.isEmpty();
     }
 
-    /** Returns whether this override has expired. */
+    public boolean hasTwoExpiries() {
+        return expiresAtMillis != enabledExpiresAtMillis;
+    }
+
+    /** Returns whether all of this override has expired. */
     public boolean isExpired(long wallMillis) {
-        return expiresAtMillis != NEVER && expiresAtMillis <= wallMillis;
+        return isPast(expiresAtMillis, wallMillis) && isPast(enabledExpiresAtMillis, wallMillis);
+    }
+
+    /** Returns whether any of it has. */
+    public boolean hasExpiredPart(long wallMillis) {
+        return isPast(expiresAtMillis, wallMillis) || isPast(enabledExpiresAtMillis, wallMillis);
+    }
+
+    private static boolean isPast(long expiryMillis, long wallMillis) {
+        return expiryMillis != NEVER && expiryMillis <= wallMillis;
+    }
+
+    /** Returns what has not expired, which may be {@link #NONE}. */
+    public InstanceOverride at(long wallMillis) {
+        if (isExpired(wallMillis)) {
+            return NONE;
+        }
+        if (isPast(expiresAtMillis, wallMillis)) {
+            return new InstanceOverride(null, enabled, Map.of(), setAtMillis, enabledExpiresAtMillis);
+        }
+        return isPast(enabledExpiresAtMillis, wallMillis)
+                ? new InstanceOverride(weight, null, metadata, setAtMillis, expiresAtMillis)
+                : this;
+    }
+
+    /** Returns the first expiry after a time, or {@link Long#MAX_VALUE}. */
+    public long nextExpiry(long wallMillis) {
+        return Math.min(
+                expiresAtMillis > wallMillis ? expiresAtMillis : Long.MAX_VALUE,
+                enabledExpiresAtMillis > wallMillis ? enabledExpiresAtMillis : Long.MAX_VALUE);
     }
 
     /** Applies this override to an instance. */
@@ -62,6 +112,6 @@ public record InstanceOverride(
         } else {
             merged.putAll(change);
         }
-        return new InstanceOverride(weight, enabled, merged, atMillis, expiresAtMillis);
+        return new InstanceOverride(weight, enabled, merged, atMillis, expiresAtMillis, enabledExpiresAtMillis);
     }
 }

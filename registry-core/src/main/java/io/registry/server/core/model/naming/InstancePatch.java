@@ -20,6 +20,7 @@ public record InstancePatch(
                 enabled == null ? before.enabled() : enabled,
                 metadata == null ? before.metadata() : metadata,
                 atMillis,
-                before.expiresAtMillis());
+                before.expiresAtMillis(),
+                before.enabledExpiresAtMillis());
     }
 }
