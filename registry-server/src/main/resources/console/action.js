@@ -46,6 +46,8 @@ import {button, command, failed, notice} from './ui.js';
  * @property {Afterwards<string | undefined>} [next] The link to follow then, unless the user has gone elsewhere.
  * @property {Afterwards<unknown>} [report] Replaces "Done".
  * @property {Afterwards<unknown>} [warning] Replaces both, if the result is not the one that was wanted.
+ * @property {(values: Values) => Promise<{groupName: string, dataId: string}[] | undefined>} [reread] After a
+ *   failure, reads again what `effect` and `calls` rest on. Returns the entries that have changed, unless it fails.
  * @property {boolean} [dangerous]
  *
  * @typedef {object} Guard The state that the change replaces. Neither it nor its undo is sent if that has changed. The
@@ -64,6 +66,8 @@ import {button, command, failed, notice} from './ui.js';
  * @typedef {(result: Result<any>, values: Values, results: Result<any>[]) => T} Afterwards Gets the last call's result,
  *   and those of all calls.
  */
+
+const NEWS_MAX = 6;
 
 /** Reopens the dialog that had to wait for a login. @type {(() => void) | undefined} */
 let resume;
@@ -129,6 +133,8 @@ export function propose(action) {
   let refused;
   /** Whether an attempt has ended without telling if it was carried out. */
   let uncertain = false;
+  /** The names of what a refused attempt has not known. @type {string[] | undefined} */
+  let news;
   let discarding = false;
   /** Present from the confirmation to the result. @type {Steps | undefined} */
   let steps;
@@ -143,7 +149,7 @@ export function propose(action) {
   async function submit(event) {
     event.preventDefault();
     if (steps || !ready()) return;
-    resume = refused = undefined;
+    resume = refused = news = undefined;
     announce(undefined);
     const given = values();
     const sent = await sendAll(action, action.guard?.seen, action.calls(given, files), progressed, data =>
@@ -152,6 +158,9 @@ export function propose(action) {
     const {result, results} = sent;
     const {failure} = result;
     const after = failure || !action.undo ? undefined : await action.guard?.read();
+    if (failure && !lacksLogin(failure)) {
+      news = (await action.reread?.(given))?.map(each => `${each.groupName}/${each.dataId}`);
+    }
     steps = undefined;
     refresh();
     if (!failure) {
@@ -246,6 +255,7 @@ export function propose(action) {
         <div class="fields">${repeat(shown(), field => field.name, edit)}</div>
         <div class="effect">${action.effect(values())}</div>
         ${command(action.calls(values(), files))} ${refused && refusal(refused, need, uncertain)}
+        ${news?.length ? notice('info', newsText(news)) : nothing}
         ${allowed() ? nothing : notice('warn', t('lacks', session.user?.username ?? '', need))}
         <div class="tools">${choices}</div>
       </form>`,
@@ -276,6 +286,15 @@ function ignoreSecondClick(event) {
 /** @param {Action} action @param {Values} values @returns {[string, string]} */
 const words = ({title, subject}, values) => [title(), (subject instanceof Function ? subject(values) : subject) ?? ''];
 
+/** @param {string[]} names */
+const newsText = names =>
+  t(
+    'dialogUpdated',
+    [...names.slice(0, NEWS_MAX), ...(names.length > NEWS_MAX ? [t('andMore', names.length - NEWS_MAX)] : [])].join(
+      ', ',
+    ),
+  );
+
 /** @param {Steps} steps */
 const progress = ({done, total}) =>
   total > 1
@@ -293,8 +312,8 @@ function refusal({result: {failure}, steps: {done, total}}, need, uncertain) {
   // The change that is in the way may be the user's own.
   if (uncertain && failure.status === 409) return failed({status: 409, kind: 'changed-since-attempt'}, need);
   return [
-    failed(failure, need),
     done ? notice('warn', t('partlyDone', done, total)) : nothing,
+    failed(failure, need),
     uncertain && failure.kind !== 'maybe-written' ? notice('warn', t('perhapsDone')) : nothing,
   ];
 }
@@ -309,7 +328,9 @@ async function sendAll({guard}, expected, calls, progressed, written) {
   const all = [calls].flat();
   /** @type {Result<any>[]} */
   const results = [];
-  const steps = () => ({done: results.length, total: all.length});
+  /** A call that only checks is no step. @param {Call[]} some */
+  const counted = some => some.filter(call => call.method !== 'GET' || call.saveAs).length;
+  const steps = () => ({done: counted(all.slice(0, results.length)), total: counted(all)});
   progressed(steps());
   let result = (await guard?.read()) ?? {};
   if (!result.failure && JSON.stringify(result.data) !== JSON.stringify(expected)) {

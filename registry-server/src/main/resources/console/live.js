@@ -1,6 +1,6 @@
 // A screen asks for its data while it renders. Afterwards, one stream follows exactly what it asked for.
 // Where a proxy holds the stream back, plain calls take over.
-/** @import {Params, Responses, Result} from './types.js' */
+/** @import {Failure, Params, Responses, Result} from './types.js' */
 import {get, isFromProxy, read, requestOptions, send, unwrap} from './api.js';
 import {serverNow} from './clock.js';
 import {query, redraw} from './route.js';
@@ -18,7 +18,7 @@ const REPEAT_MILLIS = 5_000;
 /**
  * @typedef {'watch' | 'once' | 'polled' | 'snapshot'} Kind
  * @typedef {{call: string, path: string, params: Params, kind: Kind, used: boolean, result: Result<any>,
- *   request?: Promise<unknown>, sentMillis?: number, readMillis?: number, outdated?: boolean}} Slot
+ *   request?: Promise<unknown>, sentMillis?: number, readMillis?: number, outdated?: boolean, refusal?: Failure}} Slot
  */
 
 /** @type {Map<string, Slot>} */
@@ -27,6 +27,7 @@ let followed = '';
 let stream = new AbortController();
 let heldBack = false;
 
+/** @type {{lost: boolean, paused: boolean, refusal?: Failure}} `refusal` if the server says why it is lost. */
 export const connection = {lost: false, paused: false};
 
 /**
@@ -52,6 +53,7 @@ const plain =
         const status = result.failure?.status ?? 200;
         const passing = status === 0 || status === 429 || status >= 500;
         slot.outdated = passing && slot.kind === 'polled' && slot.result.data !== undefined;
+        slot.refusal = slot.outdated && status >= 500 ? result.failure : undefined;
         if (!slot.outdated) slot.result = result;
         slot.readMillis = serverNow();
         if (passing) setTimeout(() => retry(slot, request), 3 * RETRY_MILLIS);
@@ -71,14 +73,30 @@ export const polled = plain('polled');
 /** Like `once`, for what changes but is too costly to follow. The screen then does not claim to be live. */
 export const snapshot = plain('snapshot');
 
+/** @type {{readMillis?: number, discard: () => void} | undefined} */
+let own;
+
+/** Declares a snapshot that the screen has read by itself. @param {number | undefined} readMillis @param {() => void} discard */
+export const ownSnapshot = (readMillis, discard) => (own = {readMillis, discard});
+
 /** When the screen's snapshots were read, if it has any. Call while rendering, after the screen. */
 export function snapshotMillis() {
-  const times = [...slots.values()].filter(slot => slot.used && slot.kind === 'snapshot').map(slot => slot.readMillis);
-  return times.length ? Math.min(...times.map(millis => millis ?? serverNow())) : undefined;
+  const shown = [...slots.values()].filter(slot => slot.used && slot.kind === 'snapshot');
+  const times = [...shown, ...(own ? [own] : [])].map(each => each.readMillis ?? serverNow());
+  return times.length ? Math.min(...times) : undefined;
+}
+
+/** Returns what reads the screen's snapshots again. Call like `snapshotMillis`. */
+export function rereading() {
+  const discard = own?.discard;
+  return () => (discard?.(), refresh());
 }
 
 /** Whether the screen may be out of date, because the server does not answer. */
 export const isLost = () => connection.lost || [...slots.values()].some(slot => slot.outdated);
+
+/** What the server has said instead of answering, if anything. */
+export const lossCause = () => connection.refusal ?? [...slots.values()].find(slot => slot.refusal)?.refusal;
 
 /** @param {Slot} slot */
 const isShown = slot => [...slots.values()].includes(slot);
@@ -133,6 +151,7 @@ export function refresh() {
 
 /** Call after each render. */
 export function followRendered() {
+  own = undefined;
   for (const [key, slot] of slots) {
     if (!slot.used) slots.delete(key);
     slot.used = false;
@@ -160,6 +179,7 @@ async function follow(calls, targets, signal) {
       if (signal.aborted) return;
       console.info('change stream lost, retrying', error);
       heldBack = silence.signal.aborted;
+      if (error instanceof TypeError) connection.refusal = undefined;
       if (!heldBack) setLost(true);
     }
     await sleep(began + RETRY_MILLIS * (1 + Math.random()) - Date.now());
@@ -207,6 +227,7 @@ async function receive(calls, targets, signal, silence) {
     cache: 'no-store',
     signal: AbortSignal.any([signal, silence.signal]),
   });
+  connection.refusal = response.status >= 500 && !isFromProxy(response) ? (await read(response)).failure : undefined;
   if (response.status >= 500) throw new Error(`status ${response.status}`);
   if (connection.lost) setLost(false);
   if (!response.ok || !response.body || isFromProxy(response)) {

@@ -1,8 +1,19 @@
 // The frame around the screens. Each screen is a module that loads on first use and exports `view`.
 import {setClock} from './clock.js';
+import {joined, sentence} from './errors.js';
 import {icon} from './icons.js';
 import {html, keyed, nothing, render} from './lit.js';
-import {connection, followRendered, isLost, polled, refresh, repeatCalls, snapshotMillis} from './live.js';
+import {
+  connection,
+  followRendered,
+  isLost,
+  lossCause,
+  polled,
+  refresh,
+  repeatCalls,
+  rereading,
+  snapshotMillis,
+} from './live.js';
 import {entrance, home, menuItems, SCREENS, selector} from './menu.js';
 import {NAMESPACES} from './namespaces.js';
 import {outcome} from './outcome.js';
@@ -106,7 +117,7 @@ function bar(screen) {
       ${icon('search')}<span>${t('searchAll')}</span><kbd aria-hidden="true">/</kbd>
     </button>
     <span role="status">
-      <button class="live" title=${t(asOf ? 'readAgain' : 'pause')} @click=${asOf ? refresh : switchPause}>
+      <button class="live" title=${t(asOf ? 'readAgain' : 'pause')} @click=${asOf ? rereading() : switchPause}>
         ${state}
       </button>
     </span>
@@ -135,6 +146,11 @@ function land() {
   if (target) history.replaceState(null, '', target);
 }
 
+function lossText() {
+  const cause = lossCause();
+  return cause ? joined([sentence(cause), t('perhapsOutdated')]) : t('stale');
+}
+
 function closed() {
   const lead = t('closedLead', session.user?.username ?? '');
   return heading(t('closed'), lead, linkButton(t('yourPermissions'), link('access')));
@@ -159,7 +175,7 @@ function draw() {
   render(
     html`${menu(screen, ready)}${ready ? bar(screen) : nothing}
       <main>
-        ${isLost() && !loggingIn ? notice('bad', t('stale')) : nothing}
+        ${isLost() && !loggingIn ? notice('bad', lossText()) : nothing}
         ${session.expired ? notice('warn', t('sessionEnded')) : nothing} ${body}${outcome()}
       </main>`,
     document.body,

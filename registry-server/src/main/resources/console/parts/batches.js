@@ -13,7 +13,7 @@ import {t} from '../text.js';
 import {failed, linkButton, loaded, notice} from '../ui.js';
 import {changeOf, changeSet, setLimits, setsNote, undoing} from './change-sets.js';
 import {configPermission} from './editor.js';
-import {NAMES_SHOWN, cloneTargets, entryCount, grayWarning, nameKey} from './entries.js';
+import {NAMES_SHOWN, changedBetween, cloneTargets, entryCount, grayWarning, nameKey} from './entries.js';
 import {policyEffect, policyField, setsOf, someNames, writtenCount} from './entries.js';
 
 const PATH = 'admin/cs/config';
@@ -71,6 +71,7 @@ export function exportEntries({filter, batches, total, rows}) {
     effect: () => [
       html`<p>${t('export.effect')}</p>`,
       someNames(rows, total),
+      grayWarning(t('export.noReleases'), namespaceId, filter.ids ? rows : undefined),
       batches.length > 1 ? notice('plain', t('export.several', batches.length)) : nothing,
     ],
     calls: () =>
@@ -181,6 +182,15 @@ export function cloneEntries({filter: {namespaceId}, batches, total}, into) {
         : t('clone.choose'),
     ready: values => calls(values).length > 0,
     calls,
+    async reread(values) {
+      const before = previews.result.data ?? [];
+      const {data} = await previewAll(
+        batches.map(batch => call(values, batch, 'clone/preview')),
+        () => true,
+      );
+      if (data) previews.result = {data};
+      return data && changedBetween(before, data);
+    },
     report: (_, {target = ''}, results) => [
       t('clone.done', namespaceName(target), writtenCount(results)),
       ' ',

@@ -47,11 +47,12 @@ const idsOf = ({data}) => [data?.changeSetIds ?? data?.changeSetId ?? data?.id ?
  */
 export const undoing = (namespaceOf, complete = () => true) => ({
   undoable: result => idsOf(result).length > 0 && complete(),
-  undo: (values, _, results) =>
-    results
-      .flatMap(idsOf)
-      .reverse()
-      .map(id => undoCall(namespaceOf(values), id)),
+  undo(values, _, results) {
+    const ids = results.flatMap(idsOf).reverse();
+    const calls = ids.map(id => undoCall(namespaceOf(values), id));
+    // The sets of one action share no entry, so all can be checked before the first is undone.
+    return [...calls.slice(1).map(call => ({...call, method: 'GET'})), ...calls];
+  },
 });
 
 export const setLimits = () => once('admin/cs/config/changes/limits');

@@ -10,7 +10,7 @@ import {t} from '../text.js';
 import {loaded} from '../ui.js';
 import {changeEntry, undoing} from './change-sets.js';
 import {sideBySide} from './diff.js';
-import {audience, configPermission, entryKey, fullName, messageField} from './editor.js';
+import {audience, configPermission, entryKey, fullName, messageField, readEntry, stateOf} from './editor.js';
 import {healing, healingHint} from './rollback.js';
 
 /** @typedef {Details & {content: string, appName: string, encryptedDataKey?: string}} Text */
@@ -79,6 +79,12 @@ export function rollBack(key, nid, present) {
       healingHint(key),
     ],
     calls: ({message}) => healing(changeEntry(key, present, {nid}, {message})),
+    async reread() {
+      const {data} = await readEntry(key);
+      if (data === undefined || stateOf(data) === stateOf(present)) return undefined;
+      present = data;
+      return [key];
+    },
     next: () => link('entry', entryKey(key)),
   });
 }

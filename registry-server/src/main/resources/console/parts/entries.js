@@ -39,12 +39,12 @@ export const releasesIn = namespaceId => watch('admin/cs/config/gray/list', {nam
 
 /**
  * Warns if some of these entries have gray releases, or may have.
- * @param {string} warning @param {string} namespaceId @param {Name[]} names
+ * @param {string} warning @param {string} namespaceId @param {Name[]} [names] Absent, any entry counts.
  */
 export function grayWarning(warning, namespaceId, names) {
   const {pageItems = [], totalCount = 0} = releasesIn(namespaceId) ?? {};
-  const keys = new Set(pageItems.map(nameKey));
-  const found = names.filter(name => keys.has(nameKey(name)));
+  const released = new Map(pageItems.map(each => [nameKey(each), each]));
+  const found = names?.filter(name => released.has(nameKey(name))) ?? [...released.values()];
   const unsure = totalCount > pageItems.length;
   return found.length || unsure
     ? [notice('warn', warning), found.length ? someNames(found, found.length) : nothing]
@@ -105,6 +105,22 @@ export const policyField = when => ({
 
 /** How many change sets a policy takes. @param {Preview | undefined} preview @param {string} [policy] */
 export const setsOf = (preview, policy) => preview?.changeSets[policy === 'OVERWRITE' ? 'overwrite' : 'skip'] ?? 0;
+
+/** The entries that a later preview shows in another state. @param {Preview[]} before @param {Preview[]} after */
+export function changedBetween(before, after) {
+  /** @param {Preview[]} previews */
+  const states = previews =>
+    previews.flatMap(preview =>
+      /** @type {const} */ (['added', 'changed', 'equal']).flatMap(kind =>
+        preview[kind].map(row => ({
+          row,
+          state: `${nameKey(row)} ${kind} ${'differences' in row && [row.storedMd5, row.differences]}`,
+        })),
+      ),
+    );
+  const known = new Set(states(before).map(each => each.state));
+  return states(after).flatMap(({row, state}) => (known.has(state) ? [] : row));
+}
 
 /** What the calls of an import or a clone have written. @param {Result<{succCount: number}>[]} results */
 export const writtenCount = results => entryCount(results.reduce((sum, {data}) => sum + (data?.succCount ?? 0), 0));

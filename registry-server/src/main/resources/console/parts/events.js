@@ -53,8 +53,7 @@ export function eventTable({entries, next}, brief = false) {
       },
       {
         title: t('event'),
-        cell: ({event, generated}) =>
-          generated ? badge('plain', t('generated')) : badge(TONES[event.kind] ?? 'plain', term('kind', event.kind)),
+        cell: ({event, generated}) => kindBadge(event, generated),
       },
       {title: t('concerns'), cell: ({event, members}) => subject(event, members)},
       entries.some(({event}) => event.ip) && {title: t('address'), cell: ({event}) => addressLink(event)},
@@ -67,6 +66,12 @@ export function eventTable({entries, next}, brief = false) {
     ],
     {empty: t(next ? 'noneYet' : 'noRows')},
   );
+}
+
+/** A call that has failed may still take effect. @param {HistoryEvent} event @param {unknown} generated */
+function kindBadge({kind, detail = ''}, generated) {
+  if (UNCERTAIN.test(detail)) return badge('warn', t('outcomeUnknown'));
+  return generated ? badge('plain', t('generated')) : badge(TONES[kind] ?? 'plain', term('kind', kind));
 }
 
 /** @param {string[]} members */
@@ -136,7 +141,7 @@ function details(event) {
   const shown = Object.entries(values)
     .filter(([name]) => !hidden.includes(name))
     .map(([name, value = '']) => [label(name), spell(name, value)].filter(Boolean).join(': '));
-  return html`<small>${[...(UNCERTAIN.test(detail) ? [t('outcomeUnknown')] : []), ...shown].join(' · ')}</small>`;
+  return html`<small>${shown.join(' · ')}</small>`;
 }
 
 /** @param {string} name @param {string} value */

@@ -12,7 +12,7 @@ import {loaded, notice, valueOf} from '../ui.js';
 import {nameOf} from './applications.js';
 import {sideBySide} from './diff.js';
 import {ABSENT, audience, configPermission, dataKeyOf, entryKey, followListeners, fullName} from './editor.js';
-import {messageField, named, shareOf} from './editor.js';
+import {messageField, named, readEntry, shareOf} from './editor.js';
 import {healing, healingHint} from './rollback.js';
 
 const PATH = 'admin/cs/config/gray';
@@ -56,8 +56,10 @@ export const readRelease = async key => only(await get(PATH, reading(key)));
 
 /** The text may be too long for the stream, so it is fetched again after each write. @param {Key} key With its `grayName`. */
 export function followRelease(key) {
-  const release = followListeners(key).data?.releases?.find(each => each.grayName === key.grayName);
-  return only(once(PATH, reading(key), {version: release?.modifyTime}));
+  const {data} = followListeners(key);
+  const release = data?.releases?.find(each => each.grayName === key.grayName);
+  // Whether it replaces an edit depends on the base text.
+  return only(once(PATH, reading(key), {version: release && `${release.modifyTime}-${data?.entryId}`}));
 }
 
 /** @param {Key} key @param {Params} params @returns {Call} */
@@ -291,7 +293,7 @@ export function widen(release) {
 export function promote(release, plain) {
   const {grayName} = release;
   // Only an edit of which the dialog warns may be replaced.
-  const casMd5 = release.replacesEdit && plain ? plain.md5 : 'unedited';
+  const casMd5 = () => (release.replacesEdit && plain ? plain.md5 : 'unedited');
   propose({
     ...about(release),
     title: () => t('gray.promote'),
@@ -305,8 +307,15 @@ export function promote(release, plain) {
     calls: ({message}) => ({
       method: 'POST',
       path: `${PATH}/promote`,
-      params: {...entryKey(release), grayName, grayMd5: release.md5, casMd5, message},
+      params: {...entryKey(release), grayName, grayMd5: release.md5, casMd5: casMd5(), message},
     }),
+    async reread() {
+      const [{data: base}, {data: now}] = await Promise.all([readEntry(release), readRelease(release)]);
+      if (base === undefined || !now || (base?.md5 === plain?.md5 && now.replacesEdit === release.replacesEdit))
+        return undefined;
+      [plain, release] = [base, {...release, replacesEdit: now.replacesEdit}];
+      return [release];
+    },
   });
 }
 

@@ -14,7 +14,7 @@ import {checkReason} from './checks.js';
 import {lastServingWarning} from './drains.js';
 import {shortName} from './dubbo.js';
 import {editedMetadata, metadata, metadataField, metadataParam} from './metadata.js';
-import {adjust, disable, enable, weightField} from './overrides.js';
+import {adjust, disable, enable, waitingOverrides, weightField} from './overrides.js';
 import {sickness} from './sickness.js';
 
 const PATH = 'admin/ns/instance';
@@ -161,7 +161,8 @@ export function register(service) {
       weightField(),
       metadataField(),
     ],
-    effect: ({ip, port, weight}) => [
+    effect: ({ip, port, clusterName, weight}) => [
+      waitingOverrides(service, {ip, port, clusterName}),
       weight && !Number(weight) ? lastServingWarning({service, ip, port}) : nothing,
       t('registerEffect'),
     ],

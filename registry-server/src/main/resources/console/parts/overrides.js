@@ -6,6 +6,7 @@
 import {expiryField, propose} from '../action.js';
 import {get} from '../api.js';
 import {html, nothing} from '../lit.js';
+import {watch} from '../live.js';
 import {announce} from '../outcome.js';
 import {may, onlyVisible} from '../rights.js';
 import {t, term, time} from '../text.js';
@@ -24,10 +25,32 @@ const SCOPES = ['incarnation', 'address', 'service'];
 /** @param {unknown} value */
 const isSet = value => value !== undefined && value !== '';
 
-/** @param {Patch} [patch] */
-function patchParams({weight, enabled, metadata, expiresAtMillis} = {}) {
-  return {weight, enabled, metadata: metadataParam(metadata), expiresAtMillis};
+/** With an expiry for each part. @param {Patch} [patch] */
+function patchParams({weight, enabled, metadata, expiresAtMillis, enabledExpiresAtMillis = expiresAtMillis} = {}) {
+  return {weight, enabled, metadata: metadataParam(metadata), expiresAtMillis, enabledExpiresAtMillis};
 }
+
+/** Names a second expiry only if it differs, since that needs a finalized upgrade. @param {Params} set @returns {Params} */
+function sentParams({enabledExpiresAtMillis, enabledExpiresAfterSeconds, ...set}) {
+  const own = {expiresAtMillis: enabledExpiresAtMillis || undefined, expiresAfterSeconds: enabledExpiresAfterSeconds};
+  if (![set.weight, set.metadata].some(isSet)) return {...set, ...own};
+  const [first, second] = [set, own].map(each => each.expiresAtMillis || each.expiresAfterSeconds || 0);
+  if (!isSet(set.enabled) || first === second) return set;
+  return enabledExpiresAfterSeconds ? {...set, enabledExpiresAfterSeconds} : {...set, enabledExpiresAtMillis: second};
+}
+
+/** Also offers the times at which the parts of an override end. @param {Patch | undefined} patch @param {number} [chosen] */
+function expiresField(patch, chosen) {
+  const field = expiryField(chosen ? `@${chosen}` : '');
+  for (const at of new Set([patch?.expiresAtMillis, patch?.enabledExpiresAtMillis])) {
+    if (at) field.options?.push([`@${at}`, time(at)]);
+  }
+  return field;
+}
+
+/** The time, or else the seconds, that `expiresField` has yielded. @param {Values} values */
+const chosenExpiry = ({expiresAfterSeconds: value}) =>
+  value?.startsWith('@') ? [Number(value.slice(1)), undefined] : [undefined, value];
 
 /** Reads the overrides that apply to an instance. @param {Place} place */
 async function readLayers({service, ip, port, clusterName}) {
@@ -52,7 +75,7 @@ async function readLayers({service, ip, port, clusterName}) {
 function put({service, ip, port, clusterName}, scope, set) {
   const target = {...service, scope, ip, port, clusterName: scope === 'incarnation' ? clusterName : undefined};
   const empty = ![set.weight, set.enabled, set.metadata].some(isSet);
-  return {method: empty ? 'DELETE' : 'PUT', path: PATH, params: empty ? target : {...target, ...set}};
+  return {method: empty ? 'DELETE' : 'PUT', path: PATH, params: empty ? target : {...target, ...sentParams(set)}};
 }
 
 /**
@@ -99,7 +122,7 @@ export async function disable(row) {
   return proposeOverrides(row, ({address, incarnation}) => ({
     title: () => t('disable'),
     dangerous: true,
-    fields: [expiryField()],
+    fields: [expiresField(address)],
     effect: ({expiresAfterSeconds}) => [
       others,
       html`<p>
@@ -108,14 +131,14 @@ export async function disable(row) {
       </p>`,
       html`<p>${t('consumerCaches')}</p>`,
       html`<p>${t('overrideScope', `${row.ip}:${row.port}`)}</p>`,
-      address && tunes(address) && (expiresAfterSeconds || address.expiresAtMillis)
-        ? notice('warn', t('sharesExpiry', expiry(address)))
-        : nothing,
     ],
-    changes: values => ({
-      address: {...values, enabled: false, expiresAtMillis: undefined},
-      ...(incarnation?.enabled ? {incarnation: {enabled: undefined}} : {}),
-    }),
+    changes(values) {
+      const [enabledExpiresAtMillis, enabledExpiresAfterSeconds] = chosenExpiry(values);
+      return {
+        address: {enabled: false, enabledExpiresAtMillis, enabledExpiresAfterSeconds},
+        ...(incarnation?.enabled ? {incarnation: {enabled: undefined}} : {}),
+      };
+    },
   }));
 }
 
@@ -149,7 +172,9 @@ export const enable = row =>
       effect: () => `${t('enableEffect')} ${outvotes ? t('untilUnregistered') : ''}`,
       changes: () => ({
         ...(address?.enabled === false ? {address: {enabled: undefined}} : {}),
-        ...(outvotes || incarnation?.enabled === false ? {incarnation: {enabled: outvotes || undefined}} : {}),
+        ...(outvotes || incarnation?.enabled === false
+          ? {incarnation: {enabled: outvotes || undefined, enabledExpiresAtMillis: undefined}}
+          : {}),
       }),
     };
   });
@@ -160,19 +185,17 @@ export const adjust = row =>
     const registered = row.registered ?? row.shown;
     const weight = service?.weight ?? registered?.weight;
     const under = {...registered?.metadata, ...service?.metadata};
-    const expires = expiryField();
-    const until = address?.expiresAtMillis;
-    if (until) Object.assign(expires, {value: 'keep', options: [['keep', time(until)], ...(expires.options ?? [])]});
+    const expires = expiresField(address, tunes(address) ? address?.expiresAtMillis : undefined);
 
     /** @param {Values} values @returns {Record<string, Params>} */
     function changes(values) {
       const pairs = Object.entries(editedMetadata(values.metadata)).filter(([key, value]) => under[key] !== value);
+      const [expiresAtMillis, expiresAfterSeconds] = chosenExpiry(values);
       const set = {
         weight: Number(values.weight) === weight ? undefined : values.weight,
         metadata: metadataParam(Object.fromEntries(pairs)),
-        ...(values.expiresAfterSeconds === 'keep'
-          ? {}
-          : {expiresAtMillis: undefined, expiresAfterSeconds: values.expiresAfterSeconds}),
+        expiresAtMillis,
+        expiresAfterSeconds,
       };
       return {
         ...(tunes(address) || set.weight !== undefined || set.metadata ? {address: set} : {}),
@@ -186,13 +209,9 @@ export const adjust = row =>
         expires,
         metadataField({...address?.metadata, ...incarnation?.metadata}, under),
       ],
-      effect: ({expiresAfterSeconds}) => [
+      effect: () =>
         html`<p>${t('editEffect')}</p>
           <p>${t('overrideScope', `${row.ip}:${row.port}`)}</p>`,
-        address?.enabled === false && expiresAfterSeconds !== expires.value
-          ? notice('warn', t('sharesDisabledExpiry', expiry(address)))
-          : nothing,
-      ],
       changes,
     };
   });
@@ -210,8 +229,35 @@ export const weightField = (value = 1) => ({
 /** @param {Patch} [patch] */
 const tunes = patch => patch?.weight !== undefined || Boolean(metadataParam(patch?.metadata));
 
+/** @param {number} [millis] */
+const until = millis => (millis ? time(millis) : t('never'));
+
 /** @param {Patch} patch */
-const expiry = ({expiresAtMillis}) => (expiresAtMillis ? time(expiresAtMillis) : t('never'));
+const stateOf = ({enabled}) => (enabled === undefined ? '' : t(enabled ? 'enabled' : 'state.disabled'));
+
+/** @param {Patch} patch */
+const expiry = patch =>
+  patch.enabledExpiresAtMillis === undefined
+    ? until(patch.expiresAtMillis)
+    : html`${t('partExpires', stateOf(patch), until(patch.enabledExpiresAtMillis))}<br />${t('restExpires', until(patch.expiresAtMillis))}`;
+
+/** Names the overrides that will apply to an instance at an address. @param {Service} service @param {Values} values */
+export function waitingOverrides(service, {ip, port, clusterName}) {
+  const list = 'admin/ns/override/list';
+  const ofService = watch(list, {...service, search: 'all', sort: '-scope', pageSize: 1}).data?.pageItems ?? [];
+  const ofAddress = ip?.trim() && port ? watch(list, {...service, ip: ip.trim(), pageSize: 500}).data?.pageItems : [];
+  return [...ofService.filter(each => !each.ip), ...(ofAddress ?? []).filter(each => each.port === Number(port))]
+    .filter(each => !each.clusterName || each.clusterName === clusterName)
+    .map(each =>
+      notice('warn', [
+        html`<span
+          >${t(each.enabled === false ? 'overrideHides' : 'overrideApplies', term('scope', each.scope))}
+          ${each.weight === undefined ? nothing : html`<span class="tag">${t('weight')} ${each.weight}</span>`}
+          ${metadata(each.metadata)}</span
+        >`,
+      ]),
+    );
+}
 
 /** @param {Service} service @param {Page<Override>} page */
 export function overrideTable(service, page) {
@@ -228,10 +274,7 @@ export function overrideTable(service, page) {
       [
         {title: t('scope'), sort: 'scope', cell: row => term('scope', row.scope)},
         {title: t('address'), sort: 'address', cell: addressLink},
-        {
-          title: t('state'),
-          cell: row => (row.enabled === undefined ? nothing : t(row.enabled ? 'enabled' : 'state.disabled')),
-        },
+        {title: t('state'), cell: stateOf},
         {title: t('weight'), kind: 'number', cell: row => row.weight ?? nothing},
         {title: t('metadata'), cell: row => metadata(row.metadata)},
         {title: t('expires'), cell: expiry},

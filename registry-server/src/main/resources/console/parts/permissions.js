@@ -133,7 +133,7 @@ export async function grantTo(role) {
   });
 }
 
-/** @param {string} path @param {Params} params @param {string} effect */
+/** @param {string} path @param {Params} params @param {string | (() => unknown)} effect */
 export function removal(path, params, effect, reversible = false) {
   return button(t('remove'), () =>
     propose({
@@ -141,7 +141,7 @@ export function removal(path, params, effect, reversible = false) {
       subject: Object.values(params).join(' '),
       need: t('administrator'),
       dangerous: true,
-      effect: () => effect,
+      effect: () => (effect instanceof Function ? effect() : effect),
       calls: () => ({method: 'DELETE', path, params}),
       undo: reversible ? () => ({method: 'POST', path, params}) : undefined,
     }),

@@ -17,10 +17,10 @@ export const SERVICE_STATES = /** @type {const} */ ({
 });
 
 /** @param {ServiceRow} row */
-export function stateOf({instances, serving, outage, avoided}) {
+export function stateOf({instances, serving, outage, avoided, retained}) {
   if (outage) return 'down';
   if (!serving) return instances ? 'none-serving' : 'empty';
-  return serving < instances || avoided ? 'partly-serving' : 'serving';
+  return serving < instances || avoided || retained ? 'partly-serving' : 'serving';
 }
 
 /** @param {ServiceRow} row */
@@ -29,13 +29,15 @@ export const serviceTone = row => SERVICE_STATES[stateOf(row)];
 /** @param {ServiceRow} row */
 export const serviceState = row => badge(serviceTone(row), term('serviceState', stateOf(row)));
 
-/** @param {Pick<ServiceRow, 'instances' | 'serving' | 'unhealthy' | 'disabled'>} row */
-export const serviceHealth = row =>
-  html`<span class="service-health"
-    >${healthBar(row)}<span
-      >${row.instances ? t('servingOf', row.serving, row.instances) : t('serviceState.empty')}</span
+/** @param {Pick<ServiceRow, 'instances' | 'serving' | 'unhealthy' | 'disabled' | 'retained'>} row */
+export function serviceHealth({instances, serving, unhealthy, disabled, retained = 0}) {
+  const alive = serving - retained;
+  return html`<span class="service-health"
+    >${healthBar({serving: alive, unhealthy: unhealthy + retained, disabled})}<span
+      >${instances ? t('servingOf', alive, instances) : t('serviceState.empty')}</span
     ></span
   >`;
+}
 
 /** @param {ServiceRow} row */
 export const applicationLink = ({application, service: {namespaceId}}) =>

@@ -3,7 +3,7 @@
 /** @import {Action, Field, Values} from '../action.js' */
 import {propose} from '../action.js';
 import {html, nothing} from '../lit.js';
-import {watch} from '../live.js';
+import {once, watch} from '../live.js';
 import {announce} from '../outcome.js';
 import {administers} from '../rights.js';
 import {link, listing, route} from '../route.js';
@@ -48,11 +48,7 @@ export function users() {
             cell: row => [
               button(t('giveRole'), () => giveRole(row)),
               passwordButton(row),
-              removal(
-                'auth/user',
-                {username: row.username},
-                t(row.source === 'local' ? 'removeUserEffect' : 'removeExternalEffect'),
-              ),
+              removal('auth/user', {username: row.username}, () => removalEffect(row)),
             ],
           },
         ]),
@@ -70,6 +66,21 @@ export function users() {
     })),
   );
 }
+
+/** @param {Account} account */
+const removalEffect = ({source, roles}) => [
+  html`<p>${t(source === 'local' ? 'removeUserEffect' : 'removeExternalEffect')}</p>`,
+  roles.map(role =>
+    loaded(
+      once('auth/role/definition/list', {search: role, pageSize: 500}),
+      ({pageItems}) =>
+        pageItems
+          .filter(each => each.role === role && each.users === 1 && !each.outlivesUsers)
+          .map(({permissions}) => notice('warn', t('roleEndsToo', role, permissions))),
+      need(),
+    ),
+  ),
+];
 
 export function roles() {
   const {search, pageNo} = listing();

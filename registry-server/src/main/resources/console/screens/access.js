@@ -5,7 +5,7 @@ import {polled, watch} from '../live.js';
 import {namespaceName} from '../namespaces.js';
 import {denialCause} from '../parts/calls.js';
 import {sources} from '../parts/login-sources.js';
-import {permissions} from '../parts/permissions.js';
+import {names, permissions} from '../parts/permissions.js';
 import {tokens} from '../parts/tokens.js';
 import {roles, userPage, users} from '../parts/users.js';
 import {administers} from '../rights.js';
@@ -31,7 +31,6 @@ import {
 
 const TABS = new Map(Object.entries({denied, users, roles, permissions, tokens, sources, keys}));
 const need = () => t('administrator');
-const roleField = () => ({name: 'role', label: t('role')});
 
 export function view() {
   const {user} = session;
@@ -115,7 +114,7 @@ function remedy(row) {
 }
 
 /** @param {Denial} row */
-function grant({denial: {user, action, resource}, roles}) {
+async function grant({denial: {user, action, resource}, roles}) {
   /** @param {string} method @param {string | undefined} role */
   const permit = (method, role) => ({method, path: 'auth/permission', params: {role, resource, action}});
   const common = {title: () => t('grant'), subject: `${user} ${action} ${resource}`, need: need()};
@@ -123,17 +122,31 @@ function grant({denial: {user, action, resource}, roles}) {
     // None of the user's roles has the permission yet, so revoking it is an exact undo.
     propose({
       ...common,
-      fields: [{...roleField(), value: roles[0], options: roles.map(role => [role, role])}],
+      fields: [{name: 'role', label: t('role'), value: roles[0], options: roles.map(role => [role, role])}],
       effect: ({role = ''}) => t('grantEffect', role, action, resource),
       calls: ({role}) => permit('POST', role),
       undo: ({role}) => permit('DELETE', role),
     });
   } else {
+    const taken = await names('auth/role/search');
+    if (!taken) return;
+    let free = user;
+    for (let number = 2; taken.includes(free); number++) free = `${user.slice(0, 58)}-${number}`;
+    /** @param {import('../action.js').Values} values */
+    const exists = ({role = ''}) => taken.includes(role.trim());
+    // A role that exists may have any permissions, so joining one is another action.
     propose({
       ...common,
-      fields: [{...roleField(), value: user}],
-      effect: ({role = ''}) => `${t('grantEffect', role, action, resource)} ${t('joinsRole', user)}`,
-      calls: ({role}) => [{method: 'POST', path: 'auth/role', params: {role, username: user}}, permit('POST', role)],
+      fields: [{name: 'role', label: t('newRole'), value: free}],
+      effect: ({role = ''}) =>
+        exists({role}) ? notice('warn', t('roleTaken', role, user)) : t('grantInNewRole', user, role, action, resource),
+      ready: values => !exists(values),
+      calls: ({role}) => [
+        {method: 'POST', path: 'auth/role/definition', params: {role, onlyNew: true}},
+        permit('POST', role),
+        {method: 'POST', path: 'auth/role', params: {role, username: user}},
+      ],
+      undo: ({role}) => ({method: 'DELETE', path: 'auth/role/definition', params: {role}}),
     });
   }
 }

@@ -145,7 +145,12 @@ function differences(namespaceId, other) {
   }
   return loaded(
     snapshot(path, both, shown),
-    data => [tally(counts(data)), list(data), command({method: 'GET', path, params: {...both, ...shown}})],
+    data => [
+      data.notCompared ? notice('warn', t('compare.notCompared', entryCount(data.notCompared))) : nothing,
+      tally(counts(data)),
+      list(data),
+      command({method: 'GET', path, params: {...both, ...shown}}),
+    ],
     t('compare.need'),
   );
 }

@@ -158,7 +158,7 @@ function results(page, matching, empty) {
   const gray = new Set(releasesIn(matching.namespaceId)?.pageItems.map(nameKey));
   const tools = [
     button([icon('download'), t('export.title')], () =>
-      withEntries(chosen ? selected : {...matching, generated: undefined}, exportEntries),
+      withEntries(chosen ? selected : {...matching, generated: undefined}, exportEntries, Boolean(chosen)),
     ),
     chosen && cloneTargets().length
       ? button([icon('copy'), t('clone.title')], () => withEntries(selected, cloneEntries))

@@ -5,8 +5,8 @@ import {watch} from '../live.js';
 import {trailThrough} from '../parts/service-frame.js';
 import {sickness} from '../parts/sickness.js';
 import {subscriptionTable} from '../parts/subscriptions.js';
-import {administers} from '../rights.js';
-import {chosenAddress, chosenService, joinAddress, listing, route} from '../route.js';
+import {administers, may} from '../rights.js';
+import {chosenAddress, chosenService, joinAddress, link, listing, route} from '../route.js';
 import {t, term} from '../text.js';
 import {
   card,
@@ -14,6 +14,7 @@ import {
   filter,
   filters,
   heading,
+  linkButton,
   loaded,
   memberName,
   notice,
@@ -31,6 +32,8 @@ export function view() {
   const held = zone ? {zone} : ip?.includes('/') ? {network: ip} : {ip, port};
   const sought = zone ? t('zoneNamed', zone) : joinAddress({ip, port});
   const verdict = sought && !behind ? true : undefined;
+  const filtered = Boolean(namespaceId || service || name || consumer || listing().search);
+  const whole = !filtered && may('discover', 'services');
   const explainable = service && held.ip && port;
   const need = permission('discover', service ?? {namespaceId});
   const found = watch(
@@ -59,7 +62,7 @@ export function view() {
         card(
           sought ? t('whoHas', sought) : t('subscriptions'),
           [
-            verdictView(data, sought ?? ''),
+            verdictView(data, sought ?? '', whole),
             data.verdict && !data.consumers.totalCount
               ? nothing
               : subscriptionTable(data.consumers.pageItems, true, Boolean(sought)),
@@ -73,15 +76,24 @@ export function view() {
   ];
 }
 
-/** An empty list proves nothing by itself. @param {Responses['admin/ns/consumers']} found @param {string} sought */
-function verdictView({verdict, unconfirmed = []}, sought) {
+/**
+ * An empty list proves nothing by itself, and a verdict only for what was asked.
+ * @param {Responses['admin/ns/consumers']} found @param {string} sought @param {boolean} whole
+ */
+function verdictView({verdict, unconfirmed = []}, sought, whole) {
   if (!verdict) return nothing;
   const {confirmed, reason, subject = ''} = verdict;
+  const {ip, port, zone} = route().params;
   const text = confirmed
-    ? t('noneHas', sought)
+    ? t(whole ? 'noneHas' : 'noneMatching', sought)
     : joined([t('notConfirmed'), t(`obstacle.${reason}`, memberName(subject))]);
   return [
-    notice(confirmed ? 'good' : 'warn', html`<span role="status">${text}</span>`),
+    notice(confirmed && whole ? 'good' : 'warn', [
+      html`<span role="status">${text}</span>`,
+      whole || !may('discover', 'services')
+        ? nothing
+        : linkButton(t('askEverywhere'), link('consumers', {ip, port, zone, namespaceId: ''})),
+    ]),
     unconfirmed.map(each => notice('warn', t(`doubt.${each.reason}`, each.consumers.join(', '), each.count))),
   ];
 }

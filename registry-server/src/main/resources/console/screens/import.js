@@ -4,15 +4,16 @@
 /** @import {Changed, Malformed, Name, Preview} from '../types/entries.js' */
 import {openDialog, propose} from '../action.js';
 import {send} from '../api.js';
+import {serverNow} from '../clock.js';
 import {explain} from '../errors.js';
 import {html, nothing, render} from '../lit.js';
-import {snapshot} from '../live.js';
+import {ownSnapshot, snapshot} from '../live.js';
 import {namespaceName} from '../namespaces.js';
 import {announce} from '../outcome.js';
 import {undoing} from '../parts/change-sets.js';
 import {comparison} from '../parts/changes.js';
 import {configPermission, entryKey} from '../parts/editor.js';
-import {fieldNames, mayChange, nameKey, pageOf, policyEffect, policyField} from '../parts/entries.js';
+import {changedBetween, fieldNames, mayChange, nameKey, pageOf, policyEffect, policyField} from '../parts/entries.js';
 import {PAGE_SIZE, setsOf, someNames, tally, wrapping, writtenCount} from '../parts/entries.js';
 import {zip} from '../parts/zip.js';
 import {writablePlace} from '../rights.js';
@@ -32,7 +33,7 @@ const KINDS = /** @type {const} */ ([
 
 /**
  * @typedef {{file: File, loose?: Member[], group?: string}} Choice For plain files, `file` is their archive for a group.
- * @typedef {Choice & {namespaceId?: string, preview?: Result<Preview>}} Upload
+ * @typedef {Choice & {namespaceId?: string, preview?: Result<Preview>, readMillis?: number}} Upload
  *   The chosen archive, and what is known of it in one namespace.
  */
 
@@ -43,7 +44,7 @@ let upload;
 let dump = '';
 
 /** A preview that has been out of sight is stale. */
-const keepOnlyFile = () => (upload = upload && {file: upload.file, loose: upload.loose});
+const keepOnlyFile = () => (upload = upload && {file: upload.file, loose: upload.loose, group: upload.group});
 
 addEventListener('hashchange', () => route().screen === 'import' || keepOnlyFile());
 addEventListener('hashchange', () => route().screen === 'import' || (dump = ''));
@@ -57,6 +58,7 @@ export function view() {
   if (upload?.loose && upload.group !== group) upload = packed(upload.loose, group);
   if (upload && upload.namespaceId !== namespaceId) upload = previewed(upload, namespaceId);
   const current = upload;
+  if (current) ownSnapshot(current.readMillis, keepOnlyFile);
   return [
     heading(t('import.title'), t('import.lead', namespaceName(namespaceId)), nothing, [
       [t('configuration'), link('configuration')],
@@ -129,7 +131,7 @@ const previewCall = ({file, namespaceId}) => ({
 /** @param {Choice} choice @param {string} namespaceId */
 function previewed({file, loose, group}, namespaceId) {
   /** @type {Upload} */
-  const started = {file, loose, group, namespaceId};
+  const started = {file, loose, group, namespaceId, readMillis: serverNow()};
   if (file.size > BYTES_MAX) return {...started, preview: {failure: {status: 413, kind: 'file-too-large'}}};
   void send(previewCall(started)).then(preview => {
     started.preview = preview;
@@ -306,6 +308,14 @@ function start(shown) {
       params: {namespaceId, policy, token: preview()?.token, skipInvalid: preview()?.invalid.length ? true : undefined},
       file,
     }),
+    async reread() {
+      const before = preview();
+      const {data} = Object.assign(current, {
+        preview: await send(previewCall(current)),
+        readMillis: serverNow(),
+      }).preview;
+      return before && data && changedBetween([before], [data]);
+    },
     report: (_, __, results) => t('import.done', namespaceName(namespaceId), writtenCount(results)),
     done() {
       // The user may have chosen another file meanwhile.

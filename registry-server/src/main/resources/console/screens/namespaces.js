@@ -139,7 +139,7 @@ function rename(row) {
 
 /** What the server would refuse a deletion for. @param {string} namespaceId */
 function obstacles(namespaceId) {
-  const {entries, instances} = rows().data?.find(each => each.namespaceId === namespaceId) ?? {};
+  const {entries, instances, services} = rows().data?.find(each => each.namespaceId === namespaceId) ?? {};
   const releases = releasesIn(namespaceId)?.totalCount;
   const rules = watch('admin/ns/traffic/list', {namespaceId, pageSize: RULES_SHOWN});
   /** @param {string} text @param {unknown} tool */
@@ -159,6 +159,7 @@ function obstacles(namespaceId) {
     entries && obstacle(t('namespaces.hasEntries', entryCount(entries)), show('configuration')),
     releases && obstacle(t('namespaces.hasReleases', releases), show('configuration', {gray: true})),
     instances && obstacle(t('namespaces.hasInstances', instances), show('services')),
+    !instances && services && obstacle(t('namespaces.hasServices', services), show('services')),
     ...(rules.data?.pageItems.map(ruleObstacle) ?? []),
   ].filter(Boolean);
 }

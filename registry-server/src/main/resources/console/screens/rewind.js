@@ -2,9 +2,10 @@
 /** @import {Rewind, RewindStep} from '../types/entry.js' */
 /** @import {Text} from '../parts/changes.js' */
 import {openDialog, propose} from '../action.js';
+import {get} from '../api.js';
 import {serverNow} from '../clock.js';
 import {html, nothing, render} from '../lit.js';
-import {refresh, snapshot} from '../live.js';
+import {refresh, snapshot, snapshotMillis} from '../live.js';
 import {namespaceName} from '../namespaces.js';
 import {setLimits, undoing} from '../parts/change-sets.js';
 import {comparison, heldText} from '../parts/changes.js';
@@ -101,6 +102,7 @@ function grayEffect(plan) {
 /** @param {Rewind} plan */
 function preview(plan) {
   const {namespaceId, entries} = plan;
+  const readMillis = snapshotMillis() ?? serverNow();
   return [
     warning(plan),
     grayEffect(plan),
@@ -132,7 +134,7 @@ function preview(plan) {
       [
         button(t('previewAgain'), refresh),
         stepsOf(plan) && mayChange({namespaceId})
-          ? button([icon('undo'), t('rewindNamespace')], () => rewind(plan), 'primary')
+          ? button([icon('undo'), t('rewindNamespace')], () => rewind(plan, readMillis), 'primary')
           : nothing,
       ],
     ),
@@ -162,10 +164,10 @@ function showStep(namespaceId, {groupName, dataId, nid}, atMillis) {
   redraw();
 }
 
-/** @param {Rewind} plan */
-function rewind(plan) {
-  const {namespaceId, atMillis, token, complete} = plan;
-  const stopping = stoppedReleases(plan) > 0;
+/** @param {Rewind} plan @param {number} readMillis */
+function rewind(plan, readMillis) {
+  const {namespaceId, atMillis, complete} = plan;
+  let stopping = stoppedReleases(plan) > 0;
   propose({
     ...undoing(
       () => namespaceId,
@@ -186,7 +188,17 @@ function rewind(plan) {
     calls: () => ({
       method: 'POST',
       path: PATH,
-      params: {namespaceId, atMillis, token, evenIfIncomplete: !complete || undefined},
+      params: {namespaceId, atMillis, token: plan.token, evenIfIncomplete: !complete || undefined},
     }),
+    async reread() {
+      const now = serverNow();
+      const {data} = await get(PATH, {namespaceId, atMillis, pageSize: 1});
+      if (!data || data.token === plan.token) return undefined;
+      // A rewind to the time of the preview would take back exactly what has changed since.
+      const since = await get(PATH, {namespaceId, atMillis: readMillis, pageSize: 500});
+      [plan, readMillis] = [data, now];
+      stopping = stoppedReleases(plan) > 0;
+      return since.data?.entries.pageItems;
+    },
   });
 }

@@ -77,7 +77,8 @@ function instancesView({summary, instances, reachProtectionThreshold}) {
     reachProtectionThreshold ? notice('warn', t('threshold')) : nothing,
     figures([
       [t('instances'), summary.instances],
-      [term('state', 'serving'), summary.serving],
+      [term('state', 'serving'), summary.serving - (summary.retained ?? 0)],
+      ...(summary.retained ? [/** @type {[string, number]} */ ([term('state', 'held'), summary.retained])] : []),
       [term('state', 'unhealthy'), summary.unhealthy],
       [t('outOfTraffic'), summary.disabled],
     ]),

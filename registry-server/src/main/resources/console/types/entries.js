@@ -8,14 +8,14 @@
  * @typedef {Omit<Entry, 'content'>} Row
  * @typedef {{groupName: string, dataId: string}} Name
  * @typedef {{fromEntry?: string, beforeEntry?: string, ids: string[]}} Batch
- * @typedef {Name & {differences: string[], imported: Partial<Entry>}} Changed
+ * @typedef {Name & {differences: string[], imported: Partial<Entry>, storedMd5?: string}} Changed
  * @typedef {Name & {line: number, column: number, message: string, fault: string}} Malformed
  * @typedef {{added: Name[], changed: Changed[], equal: Name[], invalid: {file: string, reason: string, fault: string}[],
  *   unrecognized: string[], token: string, changeSets: {skip: number, overwrite: number},
  *   syntax?: {malformed: Malformed[], unchecked: number}, warnings?: Malformed[]}} Preview
  * @typedef {'different' | 'onlyHere' | 'onlyThere' | 'equal'} State
  * @typedef {Name & {id?: string, state: State, differences: string[]}} Compared
- * @typedef {Record<State, number> & {entries: Page<Compared>}} Comparison
+ * @typedef {Record<State, number> & {entries: Page<Compared>, notCompared?: number}} Comparison
  * @typedef {{rows: (Name & {keys?: {key: string, here?: string, there?: string}[], omitted: number})[],
  *   cursor?: string}} KeyComparison
  * @typedef {{

@@ -3,7 +3,8 @@
 
 /**
  * @typedef {{weight: number, enabled: boolean, healthy: boolean, metadata: Record<string, string>}} Settings
- * @typedef {{weight?: number, enabled?: boolean, metadata?: Record<string, string>, expiresAtMillis?: number}} Patch
+ * @typedef {{weight?: number, enabled?: boolean, metadata?: Record<string, string>, expiresAtMillis?: number,
+ *   enabledExpiresAtMillis?: number}} Patch The second expiry is absent unless it differs; 0 is never.
  * @typedef {Patch & Service & {scope: string, ip?: string, port?: number, clusterName?: string}} Override
  * @typedef {{service: Service, ip: string, port: number, clusterName: string, state: string, clientId?: string,
  *   registered?: Settings, shown?: Settings, override?: Patch, cause?: string, atMillis?: number,
@@ -11,7 +12,8 @@
  * @typedef {{source: string, cause: string, consumers: number}} Diagnosis
  * @typedef {{service: Service, ephemeral: boolean, instances: number, serving: number, unhealthy: number,
  *   disabled: number, mirrored?: number, metadata?: Record<string, string>,
- *   outage?: {sinceMillis: number, subscriptions: number}, application?: string, avoided?: number}} ServiceRow
+ *   outage?: {sinceMillis: number, subscriptions: number}, application?: string, avoided?: number,
+ *   retained?: number}} ServiceRow
  * @typedef {{namespaceId: string, application: string, processes: number, interfaces: number, service?: ServiceRow,
  *   providers: number, serving: number, unhealthy: number,
  *   state?: 'down' | 'empty' | 'none-serving' | 'partly-serving' | 'serving'}} ApplicationRow

@@ -42,6 +42,7 @@ export default {
   'export.effect':
     'Downloads a zip archive that this server and Nacos can import. It holds the texts as they are stored, with any passwords in them.',
   'export.several': 'These entries need {0} archives. Your browser may ask you to allow several downloads.',
+  'export.noReleases': 'Gray releases are left out: the archive holds only base texts. These entries have one:',
   'clone.title': 'Clone',
   'clone.target': 'Into the namespace',
   'clone.choose': 'Choose where the copies go. You then see what would change.',
@@ -82,7 +83,7 @@ export default {
   'import.reason': 'Reason',
   'error.stray-file':
     'Not an entry: it is a README or the like, is empty, is not named group/dataId, or does not agree with the metadata.',
-  'import.notYet': 'This is a preview. Nothing has been written.',
+  'import.notYet': 'This is a preview, which writes nothing.',
   'import.nothing': 'There is nothing to import: no entry would change.',
   'import.start': 'Import…',
   'import.into': '{0} into {1}',
@@ -109,6 +110,8 @@ export default {
   'compare.equal': 'Equal',
   'compare.again': 'Refresh',
   'compare.showAll': 'Show all',
+  'compare.notCompared':
+    'Not compared, and in none of these figures: {0} that you may read in only one of the two namespaces.',
   'compare.both': '{0} and {1}',
   'compare.texts': 'Compare texts',
   'compare.whole': 'As a whole',
@@ -153,4 +156,5 @@ export default {
   'namespaces.hasRule': 'The traffic rule of {0} must be removed first.',
   'namespaces.hasDefaultRule': 'Its default traffic rule must be removed first.',
   'namespaces.hasInstances': 'Its instances ({0}) must be deregistered first.',
+  'namespaces.hasServices': 'Its services ({0}) must be deleted first.',
 };

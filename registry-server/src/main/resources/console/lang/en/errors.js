@@ -128,6 +128,12 @@ export default {
   'error.ephemeral-instance': 'An ephemeral instance cannot be removed. Stop its application, or drain its address.',
   'error.no-client': 'This client is no longer connected, or has registered nothing.',
   'error.namespace-not-empty': 'The namespace {id} is not empty, so it was not deleted. {detail}',
+  'error.check-path':
+    'The path "{value}" contains a blank or a control character. If the instance expects a blank, write %20.',
+  'error.check-header-form':
+    'Header number {number} cannot be sent. Write name:value in ASCII, without a second colon.',
+  'error.check-header-name':
+    'A check may not send the header {name}. The setting registry.health-check.headers allows: {allowed}.',
   'error.useless-permission':
     'No service or entry can match {resource}. Check its namespace, group, name and action. {detail}',
   'error.token-too-long':
@@ -139,6 +145,7 @@ export default {
   'error.similar-users': 'Users with a similar name remain: {users}.',
   'error.keys-fixed': 'The keys are set in registry.access.token-keys. Put a new one at its start, on each member.',
   'error.not-finalized': 'This needs a finished upgrade. Upgrade all members, then run "registry upgrade finalize".',
+  'error.removed-member': 'This server is no longer a member of its cluster. Open the console of a member.',
 
   // Entries
   'error.at-entry': 'This concerns {entry}.',

@@ -95,7 +95,7 @@ export default {
   noThresholdEffect: 'Consumers always see the real health, however few instances are left.',
   deleteService: 'Delete service',
   deleteServiceEffect:
-    'Deletes the service with its settings, health checks and overrides. This cannot be undone. It appears again if an instance registers.',
+    'Deletes the service with its settings, health checks, overrides and traffic rule. This cannot be undone. It appears again if an instance registers.',
   deleteNeedsEmpty: 'Only a service without instances can be deleted. Stop its applications, or remove its instances.',
 
   // Metadata
@@ -116,7 +116,7 @@ export default {
   seeCheck: 'See its health check',
   registerInstance: 'Register instance',
   registerEffect:
-    'Subscribers get this instance at once, and it replaces any at the same address and port. The server then checks it as its cluster says: by default, by a TCP connection.',
+    'Unless an override or a drain hides it, subscribers get this instance at once. It replaces any at the same address and port. The server then checks it as its cluster says: by default, by a TCP connection.',
   editPersistent: 'Changes the registration itself. Subscribers get the new values at once.',
   stillOverridden: 'An override sets other values for this instance, and keeps precedence.',
   disableEffect: 'The instance leaves the list of its service, but stays registered.',
@@ -128,9 +128,10 @@ export default {
     'This holds for whatever registers in this service at {0}, also after a restart. It does not follow the application to another address or port.',
   alsoServes: 'This address also serves {0}, so calls can still reach it. A drain takes it out of all services.',
   drainInstead: 'Drain instead',
-  sharesExpiry:
-    'The override of this address also sets a weight or metadata. The expiry chosen here replaces theirs: {0}.',
-  sharesDisabledExpiry: 'The override of this address also disables it. The expiry chosen here replaces that one: {0}.',
+  partExpires: '{0}: {1}',
+  restExpires: 'Weight and metadata: {0}',
+  overrideHides: 'An override ({0}) disables this instance, so subscribers will not get it until you enable it.',
+  overrideApplies: 'An override ({0}) keeps precedence over these values.',
   editEffect:
     'Consumers get what you change instead of the registered values. Only the application can remove its keys.',
   untilUnregistered: 'This ends once the instance has been unregistered for a while, by default one minute.',
@@ -154,7 +155,7 @@ export default {
   expectsStatus: 'Expects status {0}',
   checkHeaders: 'Headers',
   headersHint:
-    'One name:value per line, without another colon. Only names in the setting registry.health-check.headers are sent.',
+    'One name:value per line, without another colon. The setting registry.health-check.headers lists the allowed names.',
   lastResults: 'Latest results',
   lastResult: 'Latest check',
   sameSince: 'Same since',
@@ -326,7 +327,10 @@ export default {
   'doubt.udp': '{0} may miss the push over UDP, and poll every 10 s. Subscriptions: {1}.',
   'doubt.mirror': '{0} serves another site. Drain and wait there too. Subscriptions: {1}.',
   'doubt.last-instance': '{0} may have kept it as the last instance of a service that it has left. Subscriptions: {1}.',
-  noneHas: 'No matching subscriber has {0}. Clients that poll or cache may still call it.',
+  noneHas: 'No subscriber has {0}. Clients that poll or cache may still call it.',
+  noneMatching:
+    'Within the chosen namespace and filters, no subscriber has {0}. Others were not asked, so do not stop the host on this alone.',
+  askEverywhere: 'Ask without filters',
   application: 'Application',
   member: 'Member',
   sent: 'Revision sent',

@@ -117,6 +117,9 @@ export default {
   'error.ephemeral-instance': '临时实例无法删除。请停止其应用，或摘除该地址的流量。',
   'error.no-client': '该客户端已断开连接，或未注册任何实例。',
   'error.namespace-not-empty': '命名空间 {id} 不为空，未删除。{detail}',
+  'error.check-path': '路径“{value}”含有空白或控制字符。如果实例确实需要空格，请写成 %20。',
+  'error.check-header-form': '第 {number} 个请求头无法发送。请用 ASCII 字符写成“名称:值”，且不能再含冒号。',
+  'error.check-header-name': '健康检查不能发送请求头 {name}。设置项 registry.health-check.headers 允许：{allowed}。',
   'error.useless-permission': '{resource} 无法匹配任何服务或配置，请检查命名空间、分组、名称和动作。{detail}',
   'error.token-too-long': '公司登录用户的令牌有效期最长 {days} 天。流水线请使用本地用户。',
   'error.no-token': '该令牌不存在，可能已被吊销。',
@@ -126,6 +129,7 @@ export default {
   'error.similar-users': '仍存在名称相近的用户：{users}。',
   'error.keys-fixed': '密钥由 registry.access.token-keys 指定。请在每个节点上把新密钥加到该配置的最前面。',
   'error.not-finalized': '该操作需要先完成升级。请升级所有节点，然后执行 registry upgrade finalize。',
+  'error.removed-member': '该服务器已不再是集群成员，请打开其他成员节点的控制台。',
 
   // Entries
   'error.at-entry': '涉及：{entry}。',

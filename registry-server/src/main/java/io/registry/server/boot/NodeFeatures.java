@@ -25,6 +25,7 @@ import io.registry.server.feature.NodeContext;
 import io.registry.server.grpc.GrpcCounters;
 import io.registry.server.grpc.GrpcFeature;
 import io.registry.server.grpc.SdkServer;
+import io.registry.server.health.CheckHeaders;
 import io.registry.server.health.HealthFeature;
 import io.registry.server.ldap.LdapFeature;
 import io.registry.server.metrics.CoreMeters;
@@ -135,7 +136,8 @@ record NodeFeatures(Features all, SdkServer grpc, Rebalancer rebalancer) {
                         context,
                         udp.subscriptions(),
                         subscribers,
-                        properties.grpcConfig().transport().compressLists()),
+                        properties.grpcConfig().transport().compressLists(),
+                        new CheckHeaders(properties.healthCheck().headers())::check),
                 new TrafficFeature(context),
                 new EurekaFeature(context, Math::random, heap.allInstances()),
                 monitoring(context, base, diagnostics, subscribers, state.pushMetrics()),

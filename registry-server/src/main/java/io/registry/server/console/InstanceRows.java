@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.BinaryOperator;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -117,7 +118,8 @@ final class InstanceRows {
             @Nullable Double weight,
             @Nullable Boolean enabled,
             Map<String, String> metadata,
-            @Nullable Long expiresAtMillis) {}
+            @Nullable Long expiresAtMillis,
+            @Nullable Long enabledExpiresAtMillis) {}
 
     private static final Comparator<Row> BY_SERVICE = Comparator.comparing(Row::service, ServiceName.ORDER);
 
@@ -238,6 +240,7 @@ final class InstanceRows {
                 }
             }
         }
+        Set<InstanceKey> retained = view.retained();
         for (Instance registered : listed.values()) {
             InstanceKey key = registered.key();
             if (wanted.test(key)) {
@@ -248,7 +251,7 @@ final class InstanceRows {
                         row(
                                 name,
                                 key,
-                                state(shown, source == null),
+                                state(shown, source == null || retained.contains(key)),
                                 source,
                                 registered,
                                 shown,
@@ -337,6 +340,7 @@ final class InstanceRows {
         long wallMillis = local.clock().wallMillis();
         return local.store().state().service(service).overrides().entrySet().stream()
                 .filter(each -> !each.getValue().isExpired(wallMillis) && covers(each.getKey(), row))
+                .map(each -> Map.entry(each.getKey(), each.getValue().at(wallMillis)))
                 .toList();
     }
 
@@ -355,6 +359,13 @@ final class InstanceRows {
                 .service(service)
                 .override(OverrideTarget.incarnation(instance), local.clock().wallMillis());
         Long expiry = set.expiresAtMillis() == InstanceOverride.NEVER ? null : set.expiresAtMillis();
-        return set.isEmpty() ? null : new Patch(set.weight(), set.enabled(), set.metadata(), expiry);
+        return set.isEmpty()
+                ? null
+                : new Patch(
+                        set.weight(),
+                        set.enabled(),
+                        set.metadata(),
+                        expiry,
+                        set.hasTwoExpiries() ? set.enabledExpiresAtMillis() : null);
     }
 }

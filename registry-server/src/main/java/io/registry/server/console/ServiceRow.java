@@ -1,6 +1,7 @@
 package io.registry.server.console;
 
 import io.registry.api.model.Instance;
+import io.registry.api.model.InstanceKey;
 import io.registry.server.core.client.MirrorIds;
 import io.registry.server.core.model.naming.ServiceMetadata;
 import io.registry.server.core.outage.Outage;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param outage null unless it has subscribers and no serving instance
  * @param application null unless it is a Dubbo interface whose instances all name the same one
  * @param avoided those of the serving instances that consumers avoid; null if there are none, and outside the catalog
+ * @param retained those of the serving instances that are lost, and kept by mass-loss protection; null if there are none
  */
 record ServiceRow(
         ServiceName service,
@@ -33,7 +35,8 @@ record ServiceRow(
         @Nullable Map<String, String> metadata,
         @Nullable Down outage,
         @Nullable String application,
-        @Nullable Integer avoided) {
+        @Nullable Integer avoided,
+        @Nullable Integer retained) {
 
     record Down(long sinceMillis, int subscriptions) {}
 
@@ -54,9 +57,12 @@ record ServiceRow(
         int unhealthy = 0;
         int serving = 0;
         int mirrored = 0;
+        int retained = 0;
+        Set<InstanceKey> lost = view.retained();
         for (Instance instance : view.instances()) {
             mirrored += MirrorIds.isCopy(instance) ? 1 : 0;
             serving += ServiceView.takesTraffic(instance) ? 1 : 0;
+            retained += !lost.isEmpty() && ServiceView.takesTraffic(instance) && lost.contains(instance.key()) ? 1 : 0;
             unhealthy += instance.enabled() && !instance.healthy() ? 1 : 0;
         }
         // The view is up to a round ahead of the outages.
@@ -74,7 +80,8 @@ record ServiceRow(
                 settings == null || settings.metadata().isEmpty() ? null : settings.metadata(),
                 outage == null ? null : new Down(outage.sinceMillis(), outage.subscriptions()),
                 applications.size() == 1 ? applications.iterator().next() : null,
-                null);
+                null,
+                retained == 0 ? null : retained);
     }
 
     State state() {
@@ -84,7 +91,7 @@ record ServiceRow(
         if (serving == 0) {
             return instances == 0 ? State.EMPTY : State.NONE_SERVING;
         }
-        return serving < instances || avoided != null ? State.PARTLY_SERVING : State.SERVING;
+        return serving < instances || avoided != null || retained != null ? State.PARTLY_SERVING : State.SERVING;
     }
 
     ServiceRow withoutMetadata() {
@@ -99,7 +106,8 @@ record ServiceRow(
                 null,
                 outage,
                 application,
-                avoided);
+                avoided,
+                retained);
     }
 
     ServiceRow withAvoided(int count) {
@@ -116,6 +124,7 @@ record ServiceRow(
                         metadata,
                         outage,
                         application,
-                        count);
+                        count,
+                        retained);
     }
 }

@@ -1,6 +1,7 @@
 package io.registry.server.http;
 
 import io.registry.server.core.command.Readiness;
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.persistent.Switches;
 import org.jspecify.annotations.Nullable;
 
@@ -67,7 +68,11 @@ public final class NacosPaths {
 
     private @Nullable Response naming(String method, String uri, String path) {
         String closed = setsSwitch(method, path) ? null : closed(method);
-        return closed == null ? null : ResultBody.error(503, ResultBody.Code.SERVER_ERROR, closed);
+        if (closed == null) {
+            return null;
+        }
+        Response refusal = ResultBody.error(503, ResultBody.Code.SERVER_ERROR, closed);
+        return readiness.phase() == Readiness.Phase.OUTSIDE ? refusal.because(Fault.REMOVED_MEMBER.with()) : refusal;
     }
 
     /** Always allowed; otherwise a disabled node could not be enabled again. */

@@ -23,11 +23,11 @@ class HangingMemberIT extends BrowserSuite {
         try (Application near = Application.connect(api, "near-app", "127.91.0.2");
                 Tab tab = chromium.open(api.server(), "en", "consumers?ip=127.91.0.9")) {
             near.subscribe("stock", "");
-            tab.sees("No matching subscriber has");
+            tab.sees("No subscriber has");
             frozen.pause();
             try {
                 tab.sees("The member " + frozen.address() + " does not answer");
-                assertThat(tab.page().locator("main")).not().containsText("No matching subscriber");
+                assertThat(tab.page().locator("main")).not().containsText("No subscriber");
                 tab.go("consumers").seesRow("near-app", "stock").sees(incomplete);
                 tab.go("history").seesRow("127.91.0.1", "Registered").sees(incomplete);
                 assertThat(tab.page().locator(".live")).hasText("Live");

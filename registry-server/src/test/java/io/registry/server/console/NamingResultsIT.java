@@ -38,14 +38,14 @@ class NamingResultsIT extends BrowserSuite {
 
     @Test
     void nobodyIsSaidToLackAnAddressWhileSubscribersMayBeReconnecting() {
-        tab.go("consumers?ip=127.80.0.1").sees("No matching subscriber has 127.80.0.1");
+        tab.go("consumers?ip=127.80.0.1").sees("No subscriber has 127.80.0.1");
 
         server.stop();
         server.restart();
 
         tab.sees("may still be reconnecting");
-        assertThat(main()).not().containsText("No matching subscriber");
-        tab.sees("No matching subscriber has 127.80.0.1");
+        assertThat(main()).not().containsText("No subscriber");
+        tab.sees("No subscriber has 127.80.0.1");
     }
 
     @Test
@@ -58,7 +58,7 @@ class NamingResultsIT extends BrowserSuite {
 
             tab.sees("alone has no other serving instance").inChinese(() -> tab.sees("请启动另一个实例"));
             api.register("alone", "127.81.0.2", "");
-            tab.sees("No matching subscriber has 127.81.0.1");
+            tab.sees("No subscriber has 127.81.0.1");
         }
     }
 

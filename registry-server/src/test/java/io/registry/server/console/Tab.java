@@ -121,6 +121,18 @@ public final class Tab implements AutoCloseable {
         return this;
     }
 
+    /** Checks accessibility, and again in Chinese, where it expects a text. */
+    void checkInBothLanguages(String name, String chinese) throws IOException {
+        checkAccessibility("en-" + name);
+        page.getByText("中文").dispatchEvent("click");
+        try {
+            sees(chinese).checkAccessibility("zh-" + name);
+        } finally {
+            page.getByText("English").dispatchEvent("click");
+        }
+        sees("中文");
+    }
+
     /** Takes these steps in Chinese, and returns to English. */
     Tab inChinese(Runnable steps) {
         page.getByText("中文").click();

@@ -2,6 +2,8 @@ package io.registry.server.core.command;
 
 import io.registry.api.check.Names;
 import io.registry.api.model.ServiceKey;
+import io.registry.server.codec.UntrustedText;
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.naming.CheckRule;
 import io.registry.server.core.model.naming.HealthCheck;
 import io.registry.server.core.model.naming.Traffic;
@@ -38,6 +40,16 @@ public final class CheckOperator {
             Names.checkService(scope);
         }
         NodeLimits.checkText("path", rule.check().path(), HealthCheck.PATH_MAX);
+        checkPath(rule.check().path());
+    }
+
+    /** Refuses a path that is probably mistyped. */
+    public static void checkPath(String path) {
+        if (path.chars().anyMatch(c -> Character.isSpaceChar(c) || Character.isISOControl(c))) {
+            String shown = UntrustedText.sanitize(path);
+            throw Fault.CHECK_PATH.invalid(
+                    "path: " + shown + " (expected: no blank or control character; write a blank as %20)", shown);
+        }
     }
 
     /** Creates or replaces the check of a service, which need not exist, or of {@link Traffic#defaultOf} a namespace. */

@@ -165,7 +165,8 @@ public final class NamespaceOperator {
     /**
      * Deletes a namespace. A concurrent instance or entry in it is kept, and makes it {@link #unnamed}.
      *
-     * @throws RegistryException {@code NAMESPACE_IN_USE} if it has instances, entries or traffic rules, or is the default one
+     * @throws RegistryException {@code NAMESPACE_IN_USE} if it has instances, stored services, entries or traffic
+     *     rules, or is the default one. Other empty services go by themselves
      */
     public CompletionStage<@Nullable Void> delete(String id) {
         if (id.equals(ServiceKey.DEFAULT_NAMESPACE)) {
@@ -182,6 +183,10 @@ public final class NamespaceOperator {
                 id, id.isEmpty() ? 0 : store.state().gray().within(id).size(), "gray release", "gray releases", "none");
         int rules = id.isEmpty() ? 0 : store.state().traffic().rulesOf(id).size();
         checkNone(id, rules, "traffic rule", "traffic rules", "none; remove its rules first");
+        int stored = (int) services.services(id).keySet().stream()
+                .filter(store.state().services()::containsKey)
+                .count();
+        checkNone(id, stored, "service", "services", "none; delete its services first");
         return find(id) == null
                 ? CompletableFuture.completedFuture(null)
                 : log.propose(new AdminCommand.RemoveNamespace(id)).thenAccept(result -> {});

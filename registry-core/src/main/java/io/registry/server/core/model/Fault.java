@@ -91,6 +91,9 @@ public enum Fault {
     NETWORK_TAKEN("network", "zone"),
     EPHEMERAL_INSTANCE,
     NO_CLIENT,
+    CHECK_PATH("value"),
+    CHECK_HEADER_FORM("number"),
+    CHECK_HEADER_NAME("name", "allowed"),
     NAMESPACE_NOT_EMPTY("id"),
     USELESS_PERMISSION("resource"),
     TOKEN_TOO_LONG("days"),
@@ -100,6 +103,7 @@ public enum Fault {
     JWTS_MAY_REMAIN,
     KEYS_FIXED,
     NOT_FINALIZED,
+    REMOVED_MEMBER,
 
     // Entries
     AT_ENTRY("entry"),

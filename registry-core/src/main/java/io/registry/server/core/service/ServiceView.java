@@ -589,6 +589,26 @@ public final class ServiceView {
         return all;
     }
 
+    /** Returns the instances that are lost, and listed only by mass-loss protection. */
+    public Set<InstanceKey> retained() {
+        if (state.held().isEmpty()) {
+            return Set.of();
+        }
+        Set<InstanceKey> lost = new HashSet<>();
+        state.held()
+                .values()
+                .forEach(held -> held.publication()
+                        .instances()
+                        .forEach(each -> lost.add(each.instance().key())));
+        state.publications()
+                .minusAll(state.held().keySet())
+                .values()
+                .forEach(live -> live.publication()
+                        .instances()
+                        .forEach(each -> lost.remove(each.instance().key())));
+        return lost;
+    }
+
     /** Retained instances keep their position, so equal lists have equal bytes. */
     private TreePMap<ClientId, Published> listed() {
         return state.publications().plusAll(state.held());

@@ -2,6 +2,7 @@ package io.registry.server.api.naming;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.registry.api.model.ServiceKey;
+import io.registry.server.core.command.CheckOperator;
 import io.registry.server.core.command.ServiceOperator;
 import io.registry.server.core.model.naming.ClusterConfig;
 import io.registry.server.core.model.naming.ServiceMetadata;
@@ -26,6 +27,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -80,8 +82,10 @@ final class FormServices {
 
     private final ServiceOperator services;
     private final CheckSecrets secrets;
+    private final Consumer<String> checkHeaders;
 
-    FormServices(ServiceOperator services, CheckSecrets secrets) {
+    FormServices(ServiceOperator services, CheckSecrets secrets, Consumer<String> checkHeaders) {
+        this.checkHeaders = checkHeaders;
         this.services = services;
         this.secrets = secrets;
     }
@@ -182,12 +186,15 @@ final class FormServices {
                 .returns(String.class);
     }
 
+    /** Version 1 stores any path and headers, as Nacos does. */
     private Response updateCluster(HttpCall call) {
         Params params = call.params();
-        call.await(services.updateCluster(
-                params.get(ServiceNames.SERVICE),
-                params.get(ServiceParams.CLUSTER),
-                params.get(ServiceParams.CLUSTER_CONFIG)));
+        ServiceKey service = params.get(ServiceNames.SERVICE);
+        String cluster = params.get(ServiceParams.CLUSTER);
+        ClusterConfig config = params.get(ServiceParams.CLUSTER_CONFIG);
+        CheckOperator.checkPath(config.check().path());
+        checkHeaders.accept(config.check().headers());
+        call.await(services.updateCluster(service, cluster, config));
         return ResultBody.OK;
     }
 

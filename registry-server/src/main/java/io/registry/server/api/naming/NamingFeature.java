@@ -8,6 +8,7 @@ import io.registry.server.core.query.Discovery;
 import io.registry.server.feature.Feature;
 import io.registry.server.feature.NodeContext;
 import io.registry.server.http.Routes;
+import java.util.function.Consumer;
 
 /** The HTTP API of services and instances, in all its versions. */
 public final class NamingFeature implements Feature {
@@ -16,9 +17,16 @@ public final class NamingFeature implements Feature {
     private final HttpSubscriptions subscriptions;
     private final SubscriberSearch search;
     private final ListEncoding encoding;
+    private final Consumer<String> checkHeaders;
 
+    /** {@code checkHeaders} refuses the headers of a health check unless all would be sent. */
     public NamingFeature(
-            NodeContext node, HttpSubscriptions subscriptions, SubscriberSearch search, boolean compressLists) {
+            NodeContext node,
+            HttpSubscriptions subscriptions,
+            SubscriberSearch search,
+            boolean compressLists,
+            Consumer<String> checkHeaders) {
+        this.checkHeaders = checkHeaders;
         this.node = node;
         this.subscriptions = subscriptions;
         this.search = search;
@@ -36,7 +44,7 @@ public final class NamingFeature implements Feature {
         Deregistrations deregistrations = new Deregistrations(instances, discovery, node.audit());
         FormInstances instanceForms = new FormInstances(instances, deregistrations, node.switches());
         CheckSecrets secrets = new CheckSecrets(node.policy());
-        FormServices serviceForms = new FormServices(services, secrets);
+        FormServices serviceForms = new FormServices(services, secrets, checkHeaders);
         new V1InstanceRoutes(instances, deregistrations, discovery, lists, node.switches()).addTo(routes);
         new BeatRoutes(heartbeats).addTo(routes);
         new V1ServiceRoutes(services, discovery, subscribers, secrets).addTo(routes);

@@ -126,7 +126,20 @@ public final class CompareCommand implements Subcommand {
             terminal.printJson(json);
         }
         terminal.note(differing + " of " + entries + " entries differ");
+        if (!renamed) {
+            noteUnreadable(terminal, remote, call);
+        }
         return differing == 0 ? 0 : 1;
+    }
+
+    private static void noteUnreadable(Terminal terminal, RemoteServer remote, Call byKey)
+            throws IOException, InterruptedException {
+        Call counts =
+                Call.get(ConfigClient.V3 + "/compare").with(byKey.params()).with("pageSize", 1);
+        int count = remote.call(counts).path("notCompared").asInt(0);
+        if (count > 0) {
+            terminal.note("not compared, since you may read them in only one namespace: " + count);
+        }
     }
 
     /** The server masks for a screen. */

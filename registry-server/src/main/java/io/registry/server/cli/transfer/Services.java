@@ -189,7 +189,9 @@ final class Services {
                 continue;
             }
             Item item = item(Item.Kind.CLUSTER, theirs.key(), each.getKey());
-            Call write = call("PUT", "cluster", theirs.key())
+            // Version 3 refuses the headers that Nacos stores and a check never sends.
+            Call write = Call.of("PUT", "v1/ns/cluster")
+                    .with(call("PUT", "cluster", theirs.key()).params())
                     .with("clusterName", each.getKey())
                     .with(wanted);
             boolean unset = ours == null || present.equals(PLAIN_CLUSTER) && !pass.isMarked(item);
@@ -197,7 +199,12 @@ final class Services {
                 Names.checkService(theirs.key());
                 Names.checkCluster(each.getKey());
             };
-            pass.settle(item, wanted, unset ? null : present, check, () -> send(write));
+            pass.settle(
+                    item,
+                    wanted,
+                    unset ? null : present,
+                    check,
+                    () -> target.server().text(write));
             if (checks(each.getValue(), "MYSQL")) {
                 pass.note(item + " has a MYSQL check, which never runs here; give it a TCP check");
             }

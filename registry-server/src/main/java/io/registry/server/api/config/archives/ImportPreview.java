@@ -41,7 +41,7 @@ public record ImportPreview(
      *
      * @param imported the entry after the import; without its text if that is the same, or if there is no more room
      */
-    record Changed(String groupName, String dataId, List<String> differences, Imported imported) {}
+    record Changed(String groupName, String dataId, List<String> differences, Imported imported, String storedMd5) {}
 
     record Imported(@Nullable String content, String type, String desc, String configTags, String appName) {}
 
@@ -75,7 +75,8 @@ public record ImportPreview(
                     key.group(),
                     key.dataId(),
                     differences,
-                    imported(after, shown ? configuration.encryption().text(key, after) : null)));
+                    imported(after, shown ? configuration.encryption().text(key, after) : null),
+                    before.md5()));
         }
         return new ImportPreview(
                 added,

@@ -76,7 +76,14 @@ public final class NamespaceComparison {
 
     record Query(EntryFilter filter, String other, @Nullable State state, Paging paging) {}
 
-    public record Report(int different, int onlyHere, int onlyThere, int equal, Page<Row> entries) {}
+    /** {@code notCompared} counts the entries whose name the caller may read in only one namespace; absent if none. */
+    public record Report(
+            int different,
+            int onlyHere,
+            int onlyThere,
+            int equal,
+            Page<Row> entries,
+            @Nullable Long notCompared) {}
 
     /** {@code id} is that of the entry in the first namespace. */
     record Row(@Nullable String id, String groupName, String dataId, String state, List<String> differences) {}
@@ -223,7 +230,22 @@ public final class NamespaceComparison {
                 keys.apply(State.ONLY_HERE).size(),
                 keys.apply(State.ONLY_THERE).size(),
                 keys.apply(State.EQUAL).size(),
-                PageBody.rows(page, key -> row(key, all.get(key), all.get(in(there, key))))));
+                PageBody.rows(page, key -> row(key, all.get(key), all.get(in(there, key)))),
+                notCompared(call, query, all)));
+    }
+
+    private @Nullable Long notCompared(HttpCall call, Query query, SortedMap<ConfigKey, ConfigEntry> all) {
+        Predicate<ConfigKey> readable = policy.readableEntries(call.caller());
+        String here = query.filter().scope().namespace();
+        long count = query.filter()
+                        .matches(all, key -> readable.test(key) && !readable.test(in(query.other(), key)))
+                        .count()
+                + ConfigKey.within(query.other(), all).entrySet().stream()
+                        .filter(each -> readable.test(each.getKey()) && !readable.test(in(here, each.getKey())))
+                        .map(each -> Map.entry(in(here, each.getKey()), each.getValue()))
+                        .filter(query.filter().test())
+                        .count();
+        return count == 0 ? null : count;
     }
 
     private static ConfigKey in(String namespace, ConfigKey key) {
