@@ -250,14 +250,18 @@ public final class Endpoint {
     private static Answer read(HttpClient http, String address, HttpRequest request, BoundedBody bounded)
             throws IOException, InterruptedException {
         HttpResponse<byte[]> response = http.send(request, head -> bounded);
-        return new Answer(address, response.statusCode(), isOurs(response), response.body(), null);
+        // The JDK gives no body with a proxy's refusal of the login for a tunnel.
+        byte[] body = Objects.requireNonNullElse(response.body(), new byte[0]);
+        return new Answer(address, response.statusCode(), isOurs(response), body, null);
     }
 
     private static Answer open(HttpClient http, String address, HttpRequest request, Duration max)
             throws IOException, InterruptedException {
         HttpResponse.BodySubscriber<InputStream> source = HttpResponse.BodySubscribers.ofInputStream();
         HttpResponse<InputStream> response = http.send(request, head -> source);
-        InputStream body = new TimedBody(address, source, response.body(), max);
+        InputStream body = response.body() == null
+                ? InputStream.nullInputStream()
+                : new TimedBody(address, source, response.body(), max);
         if (response.statusCode() == 200) {
             long length = response.headers().firstValueAsLong("Content-Length").orElse(0);
             return new Answer(address, 200, isOurs(response), new byte[0], new Download(body, length));

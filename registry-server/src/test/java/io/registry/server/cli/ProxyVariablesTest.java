@@ -1,14 +1,20 @@
 package io.registry.server.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.remote.ProxyVariables;
 import io.registry.server.testkit.Ports;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.net.Proxy;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -86,6 +92,29 @@ class ProxyVariablesTest {
                             .is(2)
                             .err())
                     .contains("status 502: an answer through the proxy " + proxy.address());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"namespace list", "backup -"})
+    void aProxyMayRefuseTheLoginForATunnel(String command) throws IOException {
+        try (ServerSocket proxy = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
+            var unused = CompletableFuture.runAsync(() -> refuse(proxy), task -> new Thread(task).start());
+
+            Shell.Ended ended = SHELL.with("https_proxy", "127.0.0.1:" + proxy.getLocalPort())
+                    .run(command, "--server", "https://registry.invalid");
+
+            assertThat(ended.err()).contains("status 407: an answer through the proxy");
+        }
+    }
+
+    private static void refuse(ServerSocket proxy) {
+        try (Socket socket = proxy.accept()) {
+            socket.getInputStream().skipNBytes(1);
+            socket.getOutputStream().write("HTTP/1.1 407 Login\r\nContent-Length: 0\r\n\r\n".getBytes(UTF_8));
+            socket.getInputStream().readAllBytes();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
