@@ -59,7 +59,7 @@ class EntryChangesIT extends BrowserSuite {
 
         entries.publish("to", "G/equal", "hotfix", "");
 
-        tab.confirm().sees("Nothing was saved").click("Cancel");
+        tab.confirm().sees("Changed meanwhile: G/equal").click("Cancel");
         assertThat(entries.field("to", "G/equal", "content")).isEqualTo("hotfix");
         tab.go("compare?namespaceId=from&other=to").seesRow("equal", "Different");
         page.getByLabel("Select this page").check();
@@ -92,7 +92,7 @@ class EntryChangesIT extends BrowserSuite {
 
         entries.publish("imports", "G/equal", "hotfix", "");
 
-        tab.confirm().sees("Nothing was saved").click("Cancel");
+        tab.confirm().sees("Changed meanwhile: G/equal").click("Cancel");
         tab.sees("keeps its tags").click("Import…");
         page.getByLabel("Entries that differ").selectOption("OVERWRITE");
         tab.sees("Replaces 2 entries").confirm().sees("Imported into imports: 2 entries");
