@@ -96,13 +96,13 @@ class ChartInstallIT {
                 "{replicas: 5, volumes: [{name: tmp, emptyDir: {}}], volumeMounts: [{name: tmp, mountPath: /tmp}]}");
         host.run("tar -xf released.tar; helm install old released/docker/chart -f old.yaml");
         String password = namespace.secret("old", "admin-password");
-        String keys = namespace.secret("old", "token-keys");
+        String secret = namespace.secret("old", "cluster-secret");
 
         assertThat(host.run("helm upgrade old docker/chart --reuse-values 2>&1"))
                 .doesNotContain("PodSecurity");
 
         assertThat(namespace.secret("old", "admin-password")).isEqualTo(password);
-        assertThat(namespace.secret("old", "token-keys")).isEqualTo(keys);
+        assertThat(namespace.secret("old", "cluster-secret")).isEqualTo(secret);
         host.run("helm rollback old");
     }
 
