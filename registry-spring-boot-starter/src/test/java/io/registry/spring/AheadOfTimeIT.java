@@ -63,13 +63,15 @@ class AheadOfTimeIT {
                     String port = Integer.toString(
                             naming.selectOneHealthyInstance("built").port());
                     assertThat(output()).contains("AOT-processed");
-                    assertThat(Applications.get(port, "/word")).isEqualTo("200 hello");
+                    assertThat(Applications.get(port, "/word")).isEqualTo("200 hello 0");
                     WeighedService.Check.assertOnlyTheHeavyInstanceIsChosen(naming, port);
                     WeighedService.Check.assertADeadInstanceFailsNoCallAndIsAvoided(naming, port);
                     Database.Check.assertTheInstanceFollowsIt(naming, "built", port);
 
-                    editor.publishConfig("built.yaml", "", "greeting.word: welcome", "yaml");
-                    await("refreshed", () -> Applications.get(port, "/word").equals("200 welcome"));
+                    editor.publishConfig("built.yaml", "", "guests.count: many", "yaml");
+                    await("rejected", () -> output().contains("property=guests.count"));
+                    editor.publishConfig("built.yaml", "", "greeting.word: welcome\nguests.count: 2", "yaml");
+                    await("refreshed", () -> Applications.get(port, "/word").equals("200 welcome 2"));
                 } finally {
                     application.destroyForcibly().waitFor();
                 }

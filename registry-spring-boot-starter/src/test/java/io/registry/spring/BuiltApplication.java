@@ -12,7 +12,7 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @EnableAutoConfiguration
 @Import({WeighedService.class, Database.Switch.class})
-@EnableConfigurationProperties(BuiltApplication.Greeting.class)
+@EnableConfigurationProperties({BuiltApplication.Greeting.class, BuiltApplication.Guests.class})
 class BuiltApplication {
 
     @ConfigurationProperties("greeting")
@@ -24,15 +24,20 @@ class BuiltApplication {
         }
     }
 
-    private final Greeting greeting;
+    @ConfigurationProperties("guests")
+    record Guests(int count) {}
 
-    BuiltApplication(Greeting greeting) {
+    private final Greeting greeting;
+    private final Live<Guests> guests;
+
+    BuiltApplication(Greeting greeting, Live<Guests> guests) {
+        this.guests = guests;
         this.greeting = greeting;
     }
 
     @GetMapping("/word")
     String word() {
-        return greeting.word;
+        return greeting.word + " " + guests.get().count();
     }
 
     public static void main(String[] arguments) {

@@ -21,15 +21,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.context.event.ApplicationPreparedEvent;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.ApplicationListener;
 import org.springframework.http.MediaType;
 import org.springframework.util.DigestUtils;
@@ -124,6 +131,80 @@ class ChangeSetIT extends WithImports {
         awaitListeners(applied, applied);
         assertThat(changes(app)).containsExactly(Set.of("shop.limit", "size"));
         assertThat(app.heldBack()).isEqualTo("nothing");
+    }
+
+    @ConfigurationProperties("price")
+    record Price(int round, int twice) {}
+
+    @ConfigurationProperties("stock")
+    record Stock(int round, List<Integer> copies) {}
+
+    @EnableConfigurationProperties({Price.class, Stock.class})
+    record Till(Live<Price> price, Live<Stock> stock) {
+
+        /** Returns the round of the last read. The handles change together, so no read is older than the one before. */
+        int read() {
+            Price first = price.get();
+            Stock second = stock.get();
+            Price third = price.get();
+            assertThat(first.twice).isEqualTo(2 * first.round);
+            assertThat(second.copies).containsExactly(second.round, second.round);
+            assertThat(second.round).isBetween(first.round, third.round);
+            return third.round;
+        }
+    }
+
+    private void commitRound(int round, Object ofStock) {
+        commit(
+                "price.round=%s\nprice.twice=%s".formatted(round, 2 * round),
+                "stock.round=%s\nstock.copies=%s,%s".formatted(round, round, ofStock));
+    }
+
+    private static ExecutorService virtualThreadsIfAny() throws ReflectiveOperationException {
+        return Runtime.version().feature() < 21
+                ? Executors.newCachedThreadPool()
+                : (ExecutorService) Executors.class
+                        .getMethod("newVirtualThreadPerTaskExecutor")
+                        .invoke(null);
+    }
+
+    @Test
+    void twoRecordsChangeTogetherUnderTrafficAndABadValueChangesNeitherEvenAfterARestart() throws Exception {
+        String sources = "spring.main.sources=" + Till.class.getName();
+        commitRound(0, 0);
+        App app = start(IMPORTS, sources);
+        Till till = app.context().getBean(Till.class);
+        AtomicBoolean ended = new AtomicBoolean();
+        ExecutorService threads = virtualThreadsIfAny();
+        List<Future<Integer>> callers = Stream.generate(() -> threads.submit(() -> {
+                    while (!ended.get()) {
+                        assertThat(till.read()).isLessThanOrEqualTo(100);
+                        LockSupport.parkNanos(100_000);
+                    }
+                    return till.read();
+                }))
+                .limit(4)
+                .toList();
+        try {
+            for (int round = 1; round <= 100; round++) {
+                int awaited = round;
+                commitRound(round, round);
+                await("round " + round, () -> till.read() == awaited);
+            }
+            awaitListeners("\"state\":\"applied\"", "\"state\":\"applied\"");
+            commitRound(101, "1O1");
+            awaitListeners("property=stock.copies", "property=stock.copies");
+        } finally {
+            ended.set(true);
+            threads.shutdown();
+        }
+        for (Future<Integer> caller : callers) {
+            assertThat(caller.get()).isEqualTo(100);
+        }
+
+        app.context().close();
+        assertThat(startInOutage(IMPORTS, sources).context().getBean(Till.class).read())
+                .isEqualTo(100);
     }
 
     @Test

@@ -380,7 +380,7 @@ class RefreshOutcomesIT extends WithImports {
         await("routed", () -> routesTo(app, "billing"));
     }
 
-    /** The beans of the guide, and a client that is built from a properties bean, with the scope and without. */
+    /** A client and an executor, and a client that is built from a properties bean, with the scope and without. */
     static class Partners {
 
         @Bean

@@ -7,19 +7,26 @@ import io.registry.api.ConfigService;
 import io.registry.api.NamingService;
 import io.registry.api.model.Instance;
 import io.registry.client.RegistryClient;
+import java.io.File;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.cloud.context.config.annotation.RefreshScope;
 import org.springframework.cloud.context.encrypt.EncryptorFactory;
 import org.springframework.context.annotation.Bean;
+import org.springframework.util.Assert;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.client.RestClient;
@@ -79,6 +86,72 @@ class SpringVersionsIT {
         String words() {
             return beans.getBean("plain", Word.class).getText() + " "
                     + beans.getBean("scoped", Word.class).getText();
+        }
+    }
+
+    /** Runs in a process of its own, and prints each instance of its record. */
+    @EnableConfigurationProperties({WithoutCloud.Shop.class, WithoutCloud.Pool.class})
+    static final class WithoutCloud {
+
+        @ConfigurationProperties("shop")
+        record Shop(int limit) {}
+
+        @ConfigurationProperties("pool")
+        static class Pool {
+            public void setSize(int size) {
+                Assert.isTrue(size > 0, "too small");
+            }
+        }
+
+        WithoutCloud(Live<Shop> shop) {
+            shop.subscribe(now -> LoggerFactory.getLogger(WithoutCloud.class).warn("now {}", now));
+        }
+
+        public static void main(String[] arguments) {
+            SpringApplication.run(WithoutCloud.class, arguments);
+        }
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @EnumSource
+    void withoutSpringCloudARecordFollowsAndBadValuesAreRejected(SpringVersion version, @TempDir Path directory)
+            throws Exception {
+        String classPath = Stream.of(version.classPath(directory).split(File.pathSeparator))
+                .filter(jar -> !jar.contains("spring-cloud-"))
+                .collect(Collectors.joining(File.pathSeparator));
+        String entry = version + ".properties";
+        Path output = directory.resolve("output");
+        try (ConfigService editor =
+                RegistryClient.builder().serverAddr(SERVER.serverAddr()).buildConfig()) {
+            editor.publishConfig(entry, "", "shop.limit=1", "properties");
+            Process application = SpringVersion.java(
+                    output,
+                    classPath,
+                    WithoutCloud.class.getName(),
+                    "--spring.main.web-application-type=none",
+                    "--spring.main.keep-alive=true",
+                    "--spring.config.import=registry:" + entry,
+                    "--registry.client.cache.directory=" + directory,
+                    "--registry.client.server-addr=" + SERVER.serverAddr());
+            try {
+                for (List<String> step : List.of(
+                        List.of("shop.limit=1", "now Shop[limit=1]"),
+                        List.of("shop.limit=1OO", "property=shop.limit"),
+                        List.of("shop.limit=2\npool.size=0", "property=pool.size"),
+                        List.of("shop.limit=3", "now Shop[limit=3]"))) {
+                    editor.publishConfig(entry, "", step.get(0), "properties");
+                    Applications.await(step.get(1), () -> {
+                        assertThat(application.isAlive())
+                                .as(() -> SpringVersion.text(output))
+                                .isTrue();
+                        return SpringVersion.text(output).contains(step.get(1));
+                    });
+                }
+                assertThat(SpringVersion.text(output)).doesNotContain("limit=2");
+            } finally {
+                application.destroyForcibly();
+            }
         }
     }
 

@@ -6,8 +6,10 @@ import io.registry.spring.internal.RefreshFailure;
 import io.registry.spring.internal.refresh.BeanRefresh;
 import io.registry.spring.internal.refresh.ChildContexts;
 import io.registry.spring.internal.refresh.KeyReads;
+import io.registry.spring.internal.refresh.LiveValues;
 import io.registry.spring.internal.refresh.LogLevels;
 import io.registry.spring.internal.refresh.OutdatedBeans;
+import io.registry.spring.internal.refresh.Trials;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -31,7 +33,8 @@ final class ImportChange {
     private final Environments environments;
     private final KeyReads reads;
     private final ChildContexts children = new ChildContexts();
-    private final OutdatedBeans outdated = new OutdatedBeans();
+    private final OutdatedBeans outdated;
+    private final Trials trials;
 
     /** Null without spring-cloud-context, and with {@code spring.cloud.refresh.enabled=false}. */
     private volatile @Nullable BeanRefresh beans;
@@ -47,6 +50,9 @@ final class ImportChange {
         this.sources = sources;
         this.environments = environments;
         this.reads = new KeyReads(context);
+        LiveValues handles = LiveValues.of(context.getBeanFactory());
+        this.outdated = new OutdatedBeans(handles);
+        this.trials = new Trials(context, handles, levels);
         if (SpringCloud.PRESENT) {
             context.addBeanFactoryPostProcessor(
                     factory -> beans = BeanRefresh.install(context, reads, levels, outdated));
@@ -136,17 +142,24 @@ final class ImportChange {
                     true,
                     "unreadable property=" + unreadable.get()));
         }
-        Runnable forth = () -> environments.install(before, after);
-        Runnable back = () -> environments.install(after, before);
         BeanRefresh refresh = beans;
         // A lazy singleton that is first created during the change gets the new values.
         Map<String, Set<ConfigurationPropertyName>> readers = reads.readersOf(changes);
         children.addReaders(changes, readers);
+        Trials.Trial trial = trials
+        .new Trial(
+                changes,
+                () -> environments.install(before, after),
+                () -> environments.install(after, before),
+                refresh != null,
+                !readers.getOrDefault(KeyReads.DEFINITIONS, Set.of()).isEmpty()
+                        || outdated.names().contains(KeyReads.DEFINITIONS));
         if (refresh == null || (changes.isEmpty() && !refresh.isBehind())) {
-            forth.run();
+            trial.forth();
         } else {
-            refresh.run(changes, forth, back);
+            refresh.run(trial);
         }
+        trial.publish();
         readers.forEach(outdated::add);
         LogLevels.report(changes, refresh != null, outdated);
         outdated.commit(oldValues, newValues);

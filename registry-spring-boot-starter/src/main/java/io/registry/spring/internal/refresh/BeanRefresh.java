@@ -3,14 +3,16 @@ package io.registry.spring.internal.refresh;
 import io.registry.spring.internal.PropertyValues.Changes;
 import io.registry.spring.internal.RefreshFailure;
 import java.net.BindException;
+import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Objects;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanCreationException;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.cloud.context.scope.refresh.RefreshScope;
@@ -102,17 +104,18 @@ public final class BeanRefresh {
      * Switches the environment and the beans, and reports those that cannot follow. If a bean or a listener rejects the
      * values, it switches back and throws. Without changes, it only tries again the beans that are behind.
      */
-    public synchronized void run(Changes changes, Runnable forth, Runnable back) {
+    public synchronized void run(Trials.Trial trial) {
+        Changes changes = trial.changes();
         properties.forgetCurrent();
         Set<String> skipped = new HashSet<>(properties.neverRefreshable());
         Set<String> loggers = new HashSet<>(levels.read(context).keySet());
         Runnable checkedForth = () -> {
-            forth.run();
+            trial.forth();
             loggers.addAll(levels.read(context).keySet());
         };
         Stages stages;
         do {
-            stages = attempt(changes, skipped, checkedForth, back);
+            stages = attempt(trial, skipped, checkedForth, trial::back);
         } while (stages == null);
         try {
             if (!changes.isEmpty() || !stages.properties.updated().isEmpty() || !stages.scoped.isEmpty()) {
@@ -122,7 +125,7 @@ public final class BeanRefresh {
             stages.properties.report();
             stages.scoped.report(outdated);
         } catch (RuntimeException | Error e) {
-            takeBack(changes, skipped, loggers, back);
+            takeBack(trial, skipped, loggers);
             throw new RefreshFailure.Rejection(e, Set.of(), false);
         }
     }
@@ -133,7 +136,8 @@ public final class BeanRefresh {
      *
      * @return null if it has switched back for a bean that cannot follow, and has added that to {@code skipped}
      */
-    private @Nullable Stages attempt(Changes changes, Set<String> skipped, Runnable forth, Runnable back) {
+    private @Nullable Stages attempt(Trials.Trial trial, Set<String> skipped, Runnable forth, Runnable back) {
+        Changes changes = trial.changes();
         Set<String> retried = new HashSet<>(changes.isEmpty() ? behind : Set.of());
         retried.removeAll(skipped);
         PropertiesBeans.Stage bound = properties.new Stage(changes, skipped, retried);
@@ -142,9 +146,14 @@ public final class BeanRefresh {
             forth.run();
             scoped.prepare();
             bound.prepare();
-            scoped.createIndependentOf(bound.updated());
+            Map<String, Set<ConfigurationPropertyName>> updated = new HashMap<>(bound.updated());
+            updated.putAll(trial.handles());
+            scoped.createIndependentOf(updated);
             bound.apply();
             scoped.createRest();
+        } catch (RefreshFailure.Rejection byTrial) {
+            // Nothing was touched, and the environment has its old values.
+            throw byTrial;
         } catch (RuntimeException | Error e) {
             scoped.discard();
             back.run();
@@ -165,7 +174,7 @@ public final class BeanRefresh {
                         e, bound.updated().getOrDefault(bean, scoped.keysOf(bean)), !illegal);
             }
             // The running bean will not give up its port.
-            if (illegal || bound.isSealed(bean) || causes(e).anyMatch(BindException.class::isInstance)) {
+            if (illegal || bound.isSealed(bean) || BeanTraits.causes(e).anyMatch(BindException.class::isInstance)) {
                 behind.remove(name);
             } else {
                 behind.add(name);
@@ -185,20 +194,16 @@ public final class BeanRefresh {
 
     /** Returns the innermost bean that a failure names; empty if it names none. */
     private static String failedBean(Throwable failure) {
-        return causes(failure)
+        return BeanTraits.causes(failure)
                 .flatMap(cause ->
                         Stream.ofNullable(cause instanceof BeanCreationException named ? named.getBeanName() : null))
                 .reduce("", (outer, inner) -> inner);
     }
 
     private static boolean isOutage(Throwable failure) {
-        return causes(failure)
+        return BeanTraits.causes(failure)
                 .flatMap(cause -> BeanTraits.classes(cause.getClass()))
                 .anyMatch(type -> OUTAGES.contains(type.getName()));
-    }
-
-    private static Stream<Throwable> causes(Throwable failure) {
-        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause);
     }
 
     /** Tells the listeners, such as the one that rebuilds a gateway's routes. Throws if one does. */
@@ -209,14 +214,14 @@ public final class BeanRefresh {
         context.publishEvent(new RefreshScopeRefreshedEvent());
     }
 
-    private void takeBack(Changes changes, Set<String> skipped, Set<String> loggers, Runnable back) {
-        back.run();
+    private void takeBack(Trials.Trial trial, Set<String> skipped, Set<String> loggers) {
+        trial.back();
         try {
             Set<String> stuck = new HashSet<>(skipped);
-            while (attempt(changes, stuck, () -> {}, () -> {}) == null) {
+            while (attempt(trial, stuck, () -> {}, () -> {}) == null) {
                 stuck.stream().filter(name -> !skipped.contains(name)).forEach(outdated::addPermanently);
             }
-            announce(changes, loggers);
+            announce(trial.changes(), loggers);
         } catch (RuntimeException | Error e) {
             log.error(
                     "cannot refresh the beans with the old values: {}",

@@ -16,12 +16,16 @@ import java.util.Timer;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.scope.ScopedProxyUtils;
+import org.springframework.beans.factory.BeanCreationException;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.InitializingBean;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.context.Lifecycle;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.annotation.AnnotationUtils;
@@ -49,6 +53,23 @@ final class BeanTraits {
 
     static Object target(Object bean) {
         return Objects.requireNonNullElse(AopProxyUtils.getSingletonTarget(bean), bean);
+    }
+
+    static @Nullable Method factoryMethod(String name, ConfigurableListableBeanFactory beans) {
+        return beans.getMergedBeanDefinition(name) instanceof RootBeanDefinition definition
+                ? definition.getResolvedFactoryMethod()
+                : null;
+    }
+
+    /** Returns a failure that names the bean. */
+    static BeanCreationException blame(String name, Throwable failure) {
+        return failure instanceof BeanCreationException named && name.equals(named.getBeanName())
+                ? named
+                : new BeanCreationException(name, "cannot take its new values", failure);
+    }
+
+    static Stream<Throwable> causes(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause);
     }
 
     /** Returns a class and its superclasses. */

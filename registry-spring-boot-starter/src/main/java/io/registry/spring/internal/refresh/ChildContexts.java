@@ -2,9 +2,6 @@ package io.registry.spring.internal.refresh;
 
 import io.registry.spring.internal.PropertyValues;
 import io.registry.spring.internal.PropertyValues.Changes;
-import java.lang.reflect.AnnotatedElement;
-import java.lang.reflect.Executable;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -12,16 +9,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.context.annotation.Bean;
-import org.springframework.util.ClassUtils;
-import org.springframework.util.ReflectionUtils;
 
 /**
  * The child contexts of an application, whose beans are never refreshed. A parent learns of a child only when that has
@@ -30,8 +21,6 @@ import org.springframework.util.ReflectionUtils;
  * <p><b>Threading</b>: thread-safe.
  */
 public final class ChildContexts {
-
-    private static final Logger log = LoggerFactory.getLogger(ChildContexts.class);
 
     private final Set<ConfigurableApplicationContext> children = Collections.newSetFromMap(new WeakHashMap<>());
 
@@ -63,23 +52,9 @@ public final class ChildContexts {
 
     private static Stream<ConfigurationPropertyName> keysOf(
             String name, Object bean, ConfigurableListableBeanFactory beans) {
-        Class<?> type = ClassUtils.getUserClass(BeanTraits.target(bean));
-        List<AnnotatedElement> injected = new ArrayList<>();
-        List<Executable> methods = new ArrayList<>();
-        if (beans.getMergedBeanDefinition(name) instanceof RootBeanDefinition definition) {
-            Stream.ofNullable(definition.getResolvedFactoryMethod()).forEach(methods::add);
-        }
-        try {
-            methods.addAll(List.of(type.getDeclaredConstructors()));
-            ReflectionUtils.doWithFields(type, injected::add);
-            ReflectionUtils.doWithMethods(type, methods::add, method -> !method.isAnnotationPresent(Bean.class));
-        } catch (IllegalStateException | LinkageError e) {
-            log.debug("a member of {} needs an absent library", type.getName(), e);
-        }
-        injected.addAll(methods);
-        methods.forEach(method -> injected.addAll(List.of(method.getParameters())));
         return Stream.concat(
-                injected.stream().flatMap(PropertyCopy::keysIn),
+                InjectedValue.allOf(name, BeanTraits.target(bean).getClass(), beans).stream()
+                        .flatMap(value -> value.keys().stream()),
                 Stream.ofNullable(beans.findAnnotationOnBean(name, ConfigurationProperties.class, false))
                         .map(bound -> PropertyValues.name(bound.prefix())));
     }

@@ -26,7 +26,7 @@ import org.springframework.core.env.MutablePropertySources;
 public final class KeyReads implements InstantiationAwareBeanPostProcessor {
 
     /** Stands for the conditions and registrars that decide which beans exist. */
-    private static final String DEFINITIONS = "beanDefinitions";
+    public static final String DEFINITIONS = "beanDefinitions";
 
     private record Creation(
             String bean, boolean recorded, @Nullable Creation outer) {}

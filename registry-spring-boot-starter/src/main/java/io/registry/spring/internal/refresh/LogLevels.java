@@ -25,6 +25,8 @@ import org.springframework.core.env.MutablePropertySources;
  */
 public final class LogLevels {
 
+    static final String BEAN = LoggingApplicationListener.LOGGING_SYSTEM_BEAN_NAME;
+
     private static final String SOURCE = "registryLogLevels";
     private static final String LEVEL = "logging.level";
     private static final String GROUP = "logging.group";
@@ -91,7 +93,7 @@ public final class LogLevels {
     /** Adds the logging system if other settings than levels have changed, or if nothing refreshes those. */
     public static void report(Changes changes, boolean refreshed, OutdatedBeans outdated) {
         outdated.add(
-                LoggingApplicationListener.LOGGING_SYSTEM_BEAN_NAME,
+                BEAN,
                 changes.among(changes.keys().stream()
                         .filter(key -> key.startsWith("logging."))
                         .filter(key -> !refreshed || !(key.startsWith(LEVEL) || key.startsWith(GROUP)))

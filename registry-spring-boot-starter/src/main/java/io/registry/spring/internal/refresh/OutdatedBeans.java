@@ -32,6 +32,12 @@ public final class OutdatedBeans {
     private final Set<Use> added = new HashSet<>();
     private final Set<String> permanent = new HashSet<>();
 
+    private final LiveValues handles;
+
+    public OutdatedBeans(LiveValues handles) {
+        this.handles = handles;
+    }
+
     /** Notes that a bean has not followed these keys, or prefixes, in the current change. */
     public void add(String bean, Set<ConfigurationPropertyName> keys) {
         keys.forEach(key -> added.add(new Use(bean, key)));
@@ -64,6 +70,7 @@ public final class OutdatedBeans {
 
     public List<String> names() {
         return Stream.concat(permanent.stream(), baselines.keySet().stream().map(Use::bean))
+                .filter(name -> !handles.reachesAllUsers(name))
                 .map(BeanTraits::publicName)
                 .distinct()
                 .sorted()

@@ -17,16 +17,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.aop.scope.ScopedProxyUtils;
-import org.springframework.beans.BeanWrapperImpl;
-import org.springframework.beans.TypeConverter;
 import org.springframework.beans.factory.BeanCreationException;
-import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.beans.factory.config.DependencyDescriptor;
-import org.springframework.beans.factory.support.DefaultListableBeanFactory;
-import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBean;
-import org.springframework.boot.context.properties.ConfigurationPropertiesBindingPostProcessor;
 import org.springframework.boot.context.properties.bind.BindMethod;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -244,9 +237,7 @@ final class PropertiesBeans {
         try {
             step.run();
         } catch (RuntimeException e) {
-            throw e instanceof BeanCreationException named && bean.name.equals(named.getBeanName())
-                    ? e
-                    : new BeanCreationException(bean.name, "cannot take its new values", e);
+            throw BeanTraits.blame(bean.name, e);
         }
     }
 
@@ -289,13 +280,6 @@ final class PropertiesBeans {
         return affected;
     }
 
-    private void bind(Object instance, String name) {
-        context.getBean(
-                        ConfigurationPropertiesBindingPostProcessor.BEAN_NAME,
-                        ConfigurationPropertiesBindingPostProcessor.class)
-                .postProcessBeforeInitialization(instance, name);
-    }
-
     /** The new values of one bean. */
     private final class Update {
 
@@ -313,7 +297,7 @@ final class PropertiesBeans {
             try {
                 if (earlier == null) {
                     twins.inject(twin, bean.name);
-                    bind(twin, bean.name);
+                    Twins.bind(context, twin, bean.name);
                 }
                 this.copy = new PropertyCopy(changes, twin, bean.instance, bean.prefix);
             } finally {
@@ -334,67 +318,12 @@ final class PropertiesBeans {
             try {
                 copy.run();
                 if (!copy.unreadable().isEmpty()) {
-                    bind(bean.instance, bean.name);
+                    Twins.bind(context, bean.instance, bean.name);
                 }
                 copied = true;
             } finally {
                 twins.initializeBean(bean.instance, bean.name);
             }
-        }
-    }
-
-    /** A factory like the application's that binds nothing, and in which no singleton exists yet. */
-    private static final class Twins extends DefaultListableBeanFactory {
-
-        private final ConfigurableListableBeanFactory original;
-        /** They call the methods of interfaces such as {@code EnvironmentAware}. */
-        private final List<BeanPostProcessor> beforeBinding;
-
-        Twins(ConfigurableListableBeanFactory original) {
-            super(original);
-            this.original = original;
-            copyConfigurationFrom(original);
-            beforeBinding = getBeanPostProcessors().stream()
-                    .takeWhile(each -> !(each instanceof ConfigurationPropertiesBindingPostProcessor))
-                    .toList();
-            getBeanPostProcessors().removeIf(ConfigurationPropertiesBindingPostProcessor.class::isInstance);
-        }
-
-        /** Calls the constructor or factory method, and no lifecycle callback. */
-        Object instantiate(String name) {
-            registerBeanDefinition(
-                    name, ((RootBeanDefinition) original.getMergedBeanDefinition(name)).cloneBeanDefinition());
-            return createBeanInstance(name, getMergedLocalBeanDefinition(name), null)
-                    .getWrappedInstance();
-        }
-
-        /** Gives a twin what a bean has when it is bound, since its setters and constraints may need that. */
-        void inject(Object twin, String name) {
-            populateBean(name, getMergedLocalBeanDefinition(name), new BeanWrapperImpl(twin));
-            beforeBinding.forEach(each -> each.postProcessBeforeInitialization(twin, name));
-        }
-
-        /** Releases what the constructor or factory method has opened, unless the bean has no destroy method. */
-        void close(AutoCloseable twin, String name) {
-            if (!"".equals(getMergedLocalBeanDefinition(name).getDestroyMethodName())) {
-                try {
-                    twin.close();
-                } catch (Exception e) {
-                    log.warn(
-                            "cannot close the copy of {}: {}",
-                            name,
-                            RefreshFailure.rejected(e, false).detail());
-                }
-            }
-        }
-
-        @Override
-        public @Nullable Object resolveDependency(
-                DependencyDescriptor descriptor,
-                @Nullable String requester,
-                @Nullable Set<String> autowired,
-                @Nullable TypeConverter converter) {
-            return original.resolveDependency(descriptor, requester, autowired, converter);
         }
     }
 }
