@@ -29,19 +29,14 @@
       <artifactId>spring-boot-starter-webmvc</artifactId>
     </dependency>
     <dependency>
-      <!-- RestClient with the names of services in the place of hosts. -->
+      <!-- HTTP interfaces with the names of services in the place of hosts. -->
       <groupId>org.springframework.cloud</groupId>
       <artifactId>spring-cloud-loadbalancer</artifactId>
     </dependency>
     <dependency>
-      <!-- Gives RestClient the timeouts of spring.http.clients. -->
+      <!-- Gives them the timeouts of spring.http.clients. -->
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-restclient</artifactId>
-    </dependency>
-    <dependency>
-      <!-- Rebinds @ConfigurationProperties when an imported entry changes. -->
-      <groupId>org.springframework.cloud</groupId>
-      <artifactId>spring-cloud-context</artifactId>
     </dependency>
   </dependencies>
 

@@ -87,6 +87,7 @@ class ArchitectureTest {
                 Module.of(
                         "registry-example-spring-boot",
                         "io.registry.example.spring..",
+                        "io.registry.spring",
                         "org.springframework..",
                         "jakarta.annotation",
                         "java..",

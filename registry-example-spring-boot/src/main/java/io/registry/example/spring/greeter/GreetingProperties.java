@@ -1,18 +1,15 @@
 package io.registry.example.spring.greeter;
 
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
 
-/** Follows the entry {@code greeter.properties}. It is no record, because Spring Cloud rebinds only through setters. */
+/** The entry {@code greeter.properties}. A text for which the constructor throws is rejected, and the old word stays. */
 @ConfigurationProperties("greeting")
-class GreetingProperties {
+record GreetingProperties(@DefaultValue("hello") String word) {
 
-    private volatile String word = "hello";
-
-    public String getWord() {
-        return word;
-    }
-
-    public void setWord(String word) {
-        this.word = word;
+    GreetingProperties {
+        if (word.isBlank()) {
+            throw new IllegalArgumentException("greeting.word: blank (expected: a word)");
+        }
     }
 }

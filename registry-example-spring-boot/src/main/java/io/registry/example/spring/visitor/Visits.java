@@ -6,10 +6,8 @@ import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
-import org.springframework.cloud.client.loadbalancer.LoadBalanced;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
-import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestClientException;
 
 /**
@@ -21,26 +19,24 @@ import org.springframework.web.client.RestClientException;
 class Visits {
 
     private static final Logger log = LoggerFactory.getLogger(Visits.class);
-    private static final String GREETER = "spring-greeter";
 
     private final DiscoveryClient services;
-    private final RestClient greeter;
+    private final Greeter greeter;
     private final Map<String, Integer> answers = new TreeMap<>();
     private int failed;
 
-    Visits(DiscoveryClient services, @LoadBalanced RestClient.Builder byName) {
+    Visits(DiscoveryClient services, Greeter greeter) {
         this.services = services;
-        this.greeter = byName.clone().baseUrl("http://" + GREETER).build();
+        this.greeter = greeter;
     }
 
     @Scheduled(fixedDelay = 50)
     void visit() {
-        if (services.getInstances(GREETER).isEmpty()) {
+        if (services.getInstances(Greeter.SERVICE).isEmpty()) {
             return;
         }
         try {
-            answers.merge(
-                    String.valueOf(greeter.get().uri("/greeting").retrieve().body(String.class)), 1, Integer::sum);
+            answers.merge(greeter.greeting(), 1, Integer::sum);
         } catch (RestClientException | IllegalStateException e) {
             failed++;
             log.warn("FAILED: {}", e.toString());
@@ -51,7 +47,7 @@ class Visits {
     void report() {
         log.info(
                 answers.isEmpty()
-                        ? "waiting for " + GREETER
+                        ? "waiting for " + Greeter.SERVICE
                         : "last second: " + answers + ", failed so far: " + failed);
         answers.clear();
     }
