@@ -105,7 +105,7 @@ class TrialIT extends WithImports {
 
     static class Sized {
         @Min(0)
-        private int size;
+        int size;
 
         public void setSize(int size) {
             this.size = size;
