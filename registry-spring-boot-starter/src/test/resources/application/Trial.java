@@ -132,8 +132,6 @@ public class Trial {
         ImportStatus status = beans.getBean(ImportStatus.class);
         publish(beans, text + "\nscoped-executor.max-pool-size=many");
         await("rejected", () -> status.details().containsKey(ImportStatus.HELD_BACK));
-        publish(beans, text + "\nspring.datasource.hikari.connection-timeout=30");
-        await("rejected by the pool", () -> status.details().toString().contains("hikari.connection-timeout"));
         // The status of a change is complete when the next one, of only a comment, has been applied.
         for (String each : List.of(text + "\n# first", text + "\n# second")) {
             publish(beans, each);

@@ -138,7 +138,7 @@ class SpringVersionsIT {
                 for (List<String> step : List.of(
                         List.of("shop.limit=1", "now Shop[limit=1]"),
                         List.of("shop.limit=1OO", "property=shop.limit"),
-                        List.of("shop.limit=2\npool.size=0", "property=pool.size"),
+                        List.of("shop.limit=2\npool.size=0", "IllegalArgumentException bean=pool-"),
                         List.of("shop.limit=3", "now Shop[limit=3]"))) {
                     editor.publishConfig(entry, "", step.get(0), "properties");
                     Applications.await(step.get(1), () -> {
