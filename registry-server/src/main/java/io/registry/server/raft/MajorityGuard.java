@@ -84,7 +84,8 @@ final class MajorityGuard {
         List<ClusterMember> members = membership.members();
         Map<ClusterMember, PodState> others = PodState.ask(group, members, membership.self(), threads);
         Collection<PodState> states = others.values();
-        if (PodState.allStop(states) && (states.contains(PodState.STOPPING) || states.contains(PodState.WAITING))) {
+        boolean anotherStops = states.contains(PodState.STOPPING) || states.contains(PodState.WAITING);
+        if (states.isEmpty() || (anotherStops && PodState.allStop(states))) {
             return Need.ALL_STOP;
         }
         long staying = states.stream().filter(PodState::stays).count();

@@ -132,6 +132,15 @@ class ScalingTest {
         awaitMembers(4);
     }
 
+    /** As after {@code force-new-cluster}. */
+    @Test
+    void theOnlyMemberStops() {
+        scale(1);
+        awaitMembers(1);
+
+        terminate(0);
+    }
+
     @Test
     @Tag("long")
     void aPodWithoutAMajorityStops() {
