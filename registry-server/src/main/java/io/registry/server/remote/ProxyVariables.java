@@ -23,8 +23,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the proxies of some servers by {@code https_proxy}, {@code http_proxy} and {@code no_proxy}, which the JDK ignores.
- * A proxy in the JVM's properties wins. Immutable.
+ * Chooses the proxies of some servers by {@code https_proxy} and {@code no_proxy}, which the JDK ignores. A proxy in the
+ * JVM's properties wins. Immutable.
+ *
+ * <p>{@code http_proxy} does not count: it is often set for other programs, and that proxy would read passwords and secrets.
  */
 public final class ProxyVariables extends ProxySelector {
 
@@ -37,11 +39,12 @@ public final class ProxyVariables extends ProxySelector {
 
     /** @throws IllegalArgumentException if a variable that applies to one of the servers is malformed */
     public ProxyVariables(Map<String, String> environment, List<URI> servers) {
+        String name = spelling(environment, "https_proxy");
+        String value = environment.getOrDefault(name, "").strip();
         for (URI server : servers) {
-            String name = spelling(environment, server.getScheme() + "_proxy");
-            String value = environment.getOrDefault(name, "").strip();
             if (!value.isEmpty()
-                    && System.getProperty(server.getScheme() + ".proxyHost") == null
+                    && server.getScheme().equals("https")
+                    && System.getProperty("https.proxyHost") == null
                     && !isDirect(server, environment.getOrDefault(spelling(environment, "no_proxy"), ""))) {
                 choices.put(origin(server), parse(name, value));
             }
@@ -67,7 +70,7 @@ public final class ProxyVariables extends ProxySelector {
             return true;
         }
         String host = server.getHost().toLowerCase(Locale.ROOT).replaceAll("^\\[|[].]$", "");
-        int port = server.getPort() >= 0 ? server.getPort() : server.getScheme().equals("https") ? 443 : 80;
+        int port = server.getPort() >= 0 ? server.getPort() : 443;
         InetAddress ip = IpAddresses.literal(host);
         if (host.equals("localhost") || (ip != null && (ip.isLoopbackAddress() || ip.isAnyLocalAddress()))) {
             return true;
