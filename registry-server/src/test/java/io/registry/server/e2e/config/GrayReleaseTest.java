@@ -81,7 +81,8 @@ class GrayReleaseTest {
 
         data("PUT", GRAY, "grayName=some&addresses=10.0.0.2&content=new");
         assertThat(notified()).containsExactly(two);
-        data("POST", GRAY + "/promote", "grayName=some");
+        // The release goes on with its text, so it still lacks the edit.
+        data("POST", GRAY + "/promote", "grayName=some&casMd5=" + md5("edited"));
         assertThat(notified()).containsExactly(one, far);
         assertThat(texts()).containsOnly("new");
         assertThat(data("GET", GRAY, "")).isEmpty();
