@@ -16,6 +16,7 @@ import java.util.Properties;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Value;
@@ -273,6 +274,16 @@ class TrialIT extends WithImports {
         assertThat(app.get("sale.name")).isEqualTo("summer");
         assertThat(EFFECTS).isEqualTo(ofTheStart);
         stop(app, ORDERS, REQUIRED + SALE);
+    }
+
+    @Test
+    void aRemovedKeyAndAChangedConditionExcuseNoValueThatCannotBeConverted() {
+        App app = startWith(true);
+        restartNeededAfter(app, ORDERS, REQUIRED + "sale.enabled=false\ncart.least=1");
+
+        publish(ORDERS, REQUIRED + "sale.enabled=false\ncart.limit=x");
+
+        app.awaitHeldBack("property=cart.limit");
     }
 
     @ParameterizedTest

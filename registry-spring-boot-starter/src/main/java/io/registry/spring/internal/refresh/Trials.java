@@ -21,9 +21,11 @@ import org.springframework.beans.factory.FactoryBean;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.NestedExceptionUtils;
+import org.springframework.core.convert.ConversionFailedException;
 import org.springframework.expression.ExpressionException;
 import org.springframework.util.StringUtils;
 
@@ -36,7 +38,8 @@ import org.springframework.util.StringUtils;
  *
  * <ul>
  *   <li>The old values fail in the same way, as when a constructor can run only once.
- *   <li>One of the bean's keys was removed, and the key of a condition has changed, which may switch the bean off.
+ *   <li>One of the bean's keys was removed, and the key of a condition has changed, which may switch the bean off. Its
+ *       remaining properties must still be convertible.
  * </ul>
  *
  * <p><b>Threading</b>: any thread creates beans; one change at a time.
@@ -95,6 +98,15 @@ public final class Trials implements BeanPostProcessor {
                 : beans.findAnnotationOnBean(name, ConfigurationProperties.class, false);
         return new Uses(
                 bound == null ? null : PropertyValues.name(bound.prefix()), InjectedValue.allOf(name, type, beans));
+    }
+
+    /** Whether a text cannot be converted to the type of its property, which no removed key explains. */
+    private static boolean hasBadValue(Throwable failure) {
+        return BeanTraits.causes(failure)
+                .dropWhile(cause -> !(cause instanceof BindException))
+                .anyMatch(cause -> cause instanceof ConversionFailedException conversion
+                        && conversion.getValue() instanceof String text
+                        && StringUtils.hasText(text));
     }
 
     /** Switches the environment for one change, and tries its values when it first does so. */
@@ -178,7 +190,7 @@ public final class Trials implements BeanPostProcessor {
         private Map<String, Object> run() {
             Map<Check, RefreshFailure.Rejection> failures = new LinkedHashMap<>();
             checks.forEach(check -> check.failure()
-                    .filter(failure -> !mayBeSwitchedOff(check))
+                    .filter(failure -> !mayBeSwitchedOff(check) || hasBadValue(failure))
                     .ifPresent(failure -> failures.put(check, failure)));
             Map<String, Object> made = new LinkedHashMap<>(instances);
             if (!failures.isEmpty()) {
