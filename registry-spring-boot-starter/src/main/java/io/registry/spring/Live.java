@@ -40,8 +40,9 @@ public interface Live<T> {
 
     /**
      * Calls a listener with the present instance before it returns, and then with each one that differs from the last.
-     * These later calls come from the starter's thread, when all handles have changed. An exception in them is logged,
-     * and does not reject the change, so check values in the constructor or with constraints.
+     * These later calls come from the starter's thread, when all handles have changed, and the next change waits for
+     * them. An exception in them is logged, and does not reject the change, so check values in the constructor or with
+     * constraints.
      */
     void subscribe(Consumer<? super T> listener);
 
