@@ -165,7 +165,7 @@ public final class NamespaceOperator {
     /**
      * Deletes a namespace. A concurrent instance or entry in it is kept, and makes it {@link #unnamed}.
      *
-     * @throws RegistryException {@code NAMESPACE_IN_USE} if it has instances, stored services, entries or traffic
+     * @throws RegistryException {@code NAMESPACE_IN_USE} if it has instances, created services, entries or traffic
      *     rules, or is the default one. Other empty services go by themselves
      */
     public CompletionStage<@Nullable Void> delete(String id) {
@@ -184,7 +184,7 @@ public final class NamespaceOperator {
         int rules = id.isEmpty() ? 0 : store.state().traffic().rulesOf(id).size();
         checkNone(id, rules, "traffic rule", "traffic rules", "none; remove its rules first");
         int stored = (int) services.services(id).keySet().stream()
-                .filter(store.state().services()::containsKey)
+                .filter(service -> store.state().service(service).metadata() != null)
                 .count();
         checkNone(id, stored, "service", "services", "none; delete its services first");
         return find(id) == null

@@ -165,7 +165,9 @@ public final class NamespaceRoutes {
     }
 
     private Operation deleteV1Operation() {
-        return Operation.of("Deletes a namespace that has no instances, entries or traffic rules.", this::deleteV1)
+        return Operation.of(
+                        "Deletes a namespace that has no instances, created services, entries or traffic rules.",
+                        this::deleteV1)
                 .params(V1_ID)
                 .returnsBare(Boolean.class);
     }
@@ -217,7 +219,9 @@ public final class NamespaceRoutes {
     }
 
     private Operation deleteOperation() {
-        return Operation.of("Deletes a namespace that has no instances, entries or traffic rules.", this::delete)
+        return Operation.of(
+                        "Deletes a namespace that has no instances, created services, entries or traffic rules.",
+                        this::delete)
                 .params(ID_ARGUMENT)
                 .returns(Boolean.class);
     }

@@ -98,7 +98,9 @@ public abstract class NamespaceCommand extends AccessCommand {
     }
 
     @Command(
-            description = {"Deletes a namespace that has no instances and no entries.", "Exits with 1 if there is none."
+            description = {
+                "Deletes a namespace that has no instances, created services or entries.",
+                "Exits with 1 if there is none."
             },
             footer = "registry namespace delete staging")
     public static final class Delete extends NamespaceCommand {

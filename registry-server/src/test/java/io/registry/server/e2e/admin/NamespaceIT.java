@@ -34,6 +34,22 @@ class NamespaceIT {
         server.close();
     }
 
+    @Test
+    void onlyAServiceThatWouldStayKeepsItsNamespace() {
+        create("idle");
+        instance("POST", "idle", "left", 1, true);
+        http.put(
+                        "/v3/admin/ns/override?namespaceId=idle&serviceName=left&ip=10.0.0.1&port=1&scope=address&enabled=false")
+                .ok();
+        instance("DELETE", "idle", "left", 1, true);
+        String created = "/v3/admin/ns/service?namespaceId=idle&serviceName=created";
+        http.post(created).ok();
+
+        assertThat(http.delete(V3, "namespaceId", "idle").body()).contains("idle has 1 service (");
+        http.delete(created).ok();
+        http.delete(V3, "namespaceId", "idle").ok();
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             /v1/console/namespaces     | caused: namespace %s has 3 instances (expected: none);
