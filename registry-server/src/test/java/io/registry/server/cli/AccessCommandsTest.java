@@ -72,10 +72,15 @@ class AccessCommandsTest {
         administrator.ok("permission revoke apps rw public:*:config/a");
         assertThat(shop.run(write).is(2).err()).contains("403");
         shop.ok("services -n public");
-        administrator.ok("role unassign apps shop");
+        assertThat(administrator.run("role unassign apps shop").is(0).err())
+                .contains("also deleted the role apps and its permissions (1)");
         assertThat(administrator.ok("role list")).doesNotContain("shop");
 
-        assertThat(administrator.ok("user delete shop")).contains("deleted user shop");
+        administrator.ok("role assign keepers shop");
+        administrator.ok("role assign own shop");
+        Shell.Ended deleted = administrator.run("user delete shop").is(0);
+        assertThat(deleted.out()).contains("deleted user shop");
+        assertThat(deleted.err()).contains("also deleted the role own ").doesNotContain("keepers");
         assertThat(administrator.ok("user list").lines()).doesNotContain("shop");
     }
 
@@ -299,6 +304,24 @@ class AccessCommandsTest {
                     .contains(reason)
                     .doesNotContain(password);
         }
+    }
+
+    @Test
+    void aComparisonCountsWhatItMayReadOnOnlyOneSide() {
+        create("narrow");
+        administrator.ok("role assign narrow narrow");
+        administrator.ok("permission grant narrow r wide:*:config/* part:A:config/*");
+        administrator.ok("namespace create wide");
+        administrator.ok("namespace create part");
+        for (String place : List.of("-n wide -g A", "-n wide -g B", "-n part -g A")) {
+            administrator.ok("config put a.properties --text=a=1 " + place);
+        }
+
+        assertThat(shell("narrow", PASSWORD)
+                        .run("config compare wide part")
+                        .is(0)
+                        .err())
+                .contains("0 of 1 entries differ", "only one namespace: 1");
     }
 
     @Test

@@ -6,10 +6,12 @@ import io.registry.server.cli.shell.Subcommand;
 import io.registry.server.cli.shell.Terminal;
 import io.registry.server.cli.shell.UsageError;
 import io.registry.server.remote.Call;
+import io.registry.server.remote.Json;
 import io.registry.server.remote.RemoteException;
 import io.registry.server.remote.RemoteServer;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.Predicate;
 import picocli.CommandLine.Mixin;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
@@ -43,6 +45,20 @@ abstract class AccessCommand implements Subcommand {
             }
             return false;
         }
+    }
+
+    /** Returns a sentence for each chosen role of a user that nobody else has, and that ends with its last user. */
+    static List<String> endingRoles(RemoteServer server, String user, Predicate<String> chosen)
+            throws RemoteException, InterruptedException {
+        List<JsonNode> own = where(rows(server, "v3/auth/role"), "username", user);
+        return rows(server, "v3/auth/role/definition").stream()
+                .filter(row -> row.path("users").asInt(0) == 1
+                        && !row.path("outlivesUsers").asBoolean(true))
+                .filter(row -> chosen.test(Json.text(row, "role"))
+                        && !where(own, "role", Json.text(row, "role")).isEmpty())
+                .map(row -> "also deleted the role " + Json.text(row, "role") + " and its permissions ("
+                        + Json.text(row, "permissions") + "), since no other user had it")
+                .toList();
     }
 
     static ObjectNode result() {

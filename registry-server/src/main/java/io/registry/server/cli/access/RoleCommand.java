@@ -7,6 +7,7 @@ import io.registry.server.cli.shell.UsageError;
 import io.registry.server.remote.Call;
 import io.registry.server.remote.RemoteServer;
 import java.io.IOException;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -73,12 +74,14 @@ public abstract class RoleCommand extends AccessCommand {
         @Override
         public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
             RemoteServer server = serverToChange(terminal);
+            List<String> ending = endingRoles(server, given.user, given.role::equals);
             JsonNode answer = server.call(given.call("DELETE"));
             // The server lets this pass for the sake of scripts, but a person has probably mistyped the name.
             if (answer.asString("").startsWith("nothing was")) {
                 throw new CommandFailure(answer.asString());
             }
             format.print(terminal, answer, "took role " + given.role + " from " + given.user);
+            ending.forEach(terminal::note);
             return 0;
         }
     }

@@ -10,6 +10,7 @@ import io.registry.server.remote.Credentials;
 import io.registry.server.remote.RemoteException;
 import io.registry.server.remote.RemoteServer;
 import java.io.IOException;
+import java.util.List;
 import java.util.Objects;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -110,7 +111,9 @@ public abstract class UserCommand extends AccessCommand {
         }
     }
 
-    @Command(description = "Deletes a user, and says what access remains.", footer = "registry user delete mei")
+    @Command(
+            description = "Deletes a user, and says which roles end and what access remains.",
+            footer = "registry user delete mei")
     public static final class Delete extends UserCommand {
 
         @Parameters(paramLabel = "NAME", description = "As user list shows it.")
@@ -124,8 +127,10 @@ public abstract class UserCommand extends AccessCommand {
                     && where(rows(server, PATH), "username", name).isEmpty()) {
                 throw new CommandFailure("NAME: " + name + " (expected: a user that user list shows)");
             }
+            List<String> ending = endingRoles(server, name, any -> true);
             JsonNode answer = server.envelope(Call.of("DELETE", PATH).with("username", name));
             format.print(terminal, answer.path("data"), "deleted user " + name);
+            ending.forEach(terminal::note);
             answer.path("remaining").forEach(sentence -> terminal.note(sentence.asString("")));
             return 0;
         }
