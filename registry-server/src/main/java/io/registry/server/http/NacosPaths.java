@@ -41,6 +41,9 @@ public final class NacosPaths {
 
     /** Clients then try another member, where listeners hear of changes. */
     private @Nullable Response configuration(String method, String uri, String path) {
+        if (readiness.phase() == Readiness.Phase.OUTSIDE) {
+            return unavailable(path, "DOWN").because(Fault.REMOVED_MEMBER.with());
+        }
         return readiness.staleness().isBehind() ? unavailable(path, "DOWN") : data(method, uri, path);
     }
 

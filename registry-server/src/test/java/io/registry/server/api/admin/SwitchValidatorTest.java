@@ -100,6 +100,19 @@ class SwitchValidatorTest {
         assertThat(refusal(gate, "GET", "/v1/ns/service/list")).isEmpty();
     }
 
+    @Test
+    void aRemovedMemberAnswersWithNoConfiguration() {
+        Readiness readiness = new Readiness(() -> null);
+        Routes routes = new Routes(readiness::isReady);
+        new NacosPaths(readiness, new Switches(new PersistentStore())).mount(routes);
+        Gate gate = (method, uri, path) -> routes.mountOf(path).gate().refusal(method, uri, path);
+
+        readiness.enter(Readiness.Phase.OUTSIDE);
+
+        assertThat(refusal(gate, "GET", "/v3/admin/cs/config/list")).startsWith("503 ");
+        assertThat(refusal(gate, "GET", "/v1/cs/configs")).startsWith("503 ");
+    }
+
     private static String refusal(Gate gate, String method, String path) {
         Response response = gate.refusal(method, "/nacos" + path, path);
         return response == null ? "" : response.status() + " " + new String(response.head(), StandardCharsets.UTF_8);
