@@ -146,7 +146,7 @@ function details(event) {
 
 /** @param {string} name @param {string} value */
 function spell(name, value) {
-  if (name.endsWith('Millis')) return time(Number(value));
+  if (name.endsWith('Millis')) return value === '0' ? t('never') : time(Number(value));
   if (name === 'checkType') return term('checker', value);
   if (name === 'scope' || name === 'action') return term(name, value);
   if (

@@ -43,6 +43,8 @@ public final class AuditFilter implements CallListener {
             "instances",
             "expiresAfterSeconds",
             "expiresAtMillis",
+            "enabledExpiresAfterSeconds",
+            "enabledExpiresAtMillis",
             "networks",
             "network",
             "zone",

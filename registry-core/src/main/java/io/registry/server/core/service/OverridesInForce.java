@@ -41,7 +41,7 @@ record OverridesInForce(EventBus events, DistroClock clock) {
                 InstanceOverride left = now.at(wallMillis);
                 updated = left.equals(before) ? updated : updated.plus(target, left);
                 if (before != null && before.hasExpiredPart(wallMillis) && left.equals(before.at(wallMillis))) {
-                    report(key, target, "expired");
+                    report(key, target, left.enabled() == null ? "expired-enabled" : "expired-weight");
                 }
             } else if (before != null) {
                 updated = updated.minus(target);

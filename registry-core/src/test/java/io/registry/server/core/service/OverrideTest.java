@@ -364,7 +364,9 @@ class OverrideTest {
         assertThat(shown(core).enabled()).isTrue();
         core.time.advance(Duration.ofHours(1));
         assertThat(weight(core)).isEqualTo(7);
-        assertThat(ends).hasSize(1);
+        assertThat(ends)
+                .containsExactly(
+                        new RegistryEvent.OverrideEnded(orders, "address", "10.0.0.1", 80, "", "expired-enabled"));
         assertThat(restarted()
                         .store
                         .state()
@@ -381,6 +383,7 @@ class OverrideTest {
         core.time.advance(MINUTE);
         assertThat(shown(core).enabled()).isTrue();
         assertThat(core.store.state().services()).isEmpty();
+        assertThat(ends).extracting("why").containsExactly("expired-enabled", "expired-weight", "expired");
     }
 
     @Test

@@ -4,6 +4,7 @@ import io.registry.server.cli.shell.CommandFailure;
 import io.registry.server.cli.shell.Table;
 import io.registry.server.cli.shell.Terminal;
 import io.registry.server.cli.shell.UsageError;
+import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.remote.Call;
 import io.registry.server.remote.Json;
 import io.registry.server.remote.RemoteException;
@@ -47,7 +48,7 @@ public abstract class InstanceCommand extends ServiceCommand {
     /**
      * A call replaces the whole override, so it repeats the weight and the metadata, with their expiry.
      *
-     * @param state {@code enabled} and its {@code expiresAfterSeconds}; empty to remove that part
+     * @param state {@code enabled} and its expiry; empty to remove that part
      */
     final void rewrite(Terminal terminal, RemoteServer server, JsonNode override, Map<String, String> state)
             throws UsageError, IOException, InterruptedException {
@@ -58,40 +59,18 @@ public abstract class InstanceCommand extends ServiceCommand {
         if (!override.path("metadata").isEmpty()) {
             params.put("metadata", override.path("metadata").toString());
         }
-        boolean tunes = !params.isEmpty();
-        long expiry = tunes ? override.path("expiresAtMillis").asLong(0) : 0;
+        long expiry = params.isEmpty() ? 0 : override.path("expiresAtMillis").asLong(0);
         if (expiry > 0) {
             params.put("expiresAtMillis", Long.toString(expiry));
         }
         params.putAll(state);
-        String life = tunes ? params.remove("expiresAfterSeconds") : null;
         Call call = about(terminal, params.isEmpty() ? "DELETE" : "PUT", "override")
-                .with((override.isObject() ? Address.of(override) : Address.parse(address, true)).params())
-                .with(
-                        isOfIncarnation(override)
-                                ? Map.of("scope", "incarnation", "clusterName", Json.text(override, "clusterName"))
-                                : Map.of("scope", "address"))
-                .with(params);
-        if (life == null && (state.isEmpty() || expiry == 0)) {
-            server.call(call);
-            return;
-        }
-        try {
-            server.call(
-                    life == null
-                            ? call.with("enabledExpiresAtMillis", 0)
-                            : call.with("enabledExpiresAfterSeconds", life));
-        } catch (RemoteException e) {
-            // An upgrade must not keep an instance in traffic. This, and the check below, go in 2.2.0.
-            if (life != null || !e.reason().contains("needs feature level")) {
-                throw e;
-            }
-            server.call(call);
-        }
-        if (overrides(terminal, server).stream().noneMatch(each -> each.has("enabledExpiresAtMillis"))) {
-            terminal.note("until the upgrade is finalized, it is disabled for as long as its weight or metadata last: "
-                    + (expiry == 0 ? "without an end" : "until " + Table.time(expiry)));
-        }
+                .with((override.isObject() ? Address.of(override) : Address.parse(address, true)).params());
+        params.putAll(
+                isOfIncarnation(override)
+                        ? Map.of("scope", "incarnation", "clusterName", Json.text(override, "clusterName"))
+                        : Map.of("scope", "address"));
+        server.call(call.with(params));
     }
 
     private static boolean isOfIncarnation(JsonNode override) {
@@ -160,6 +139,7 @@ public abstract class InstanceCommand extends ServiceCommand {
                     .filter(override -> !isOfIncarnation(override))
                     .findFirst()
                     .orElse(MissingNode.getInstance());
+            Map<String, String> disabling = disabling(terminal, server, ofAddress, expiry);
             Address target = Address.of(known.path("instance"));
             long others = instances(terminal, server).stream()
                     .filter(row -> Json.text(row, "state").equals("serving")
@@ -182,8 +162,6 @@ public abstract class InstanceCommand extends ServiceCommand {
                     rewrite(terminal, server, override, Map.of());
                 }
             }
-            Map<String, String> disabling = new HashMap<>(expiry);
-            disabling.put("enabled", "false");
             rewrite(terminal, server, ofAddress, disabling);
             JsonNode result = explained(terminal, server);
             warnOfOtherServices(terminal, server);
@@ -194,6 +172,40 @@ public abstract class InstanceCommand extends ServiceCommand {
                     result,
                     Json.text(result, "text"),
                     wait == null ? null : () -> Withdrawal.await(terminal, server, wait, holders, "disabled"));
+        }
+
+        /** Returns the parameters that disable an address, and leave its weight and metadata their expiry. */
+        private static Map<String, String> disabling(
+                Terminal terminal, RemoteServer server, JsonNode override, Map<String, String> expiry)
+                throws IOException, InterruptedException {
+            String life = expiry.get("expiresAfterSeconds");
+            long ofRest = override.path("expiresAtMillis").asLong(0);
+            Map<String, String> params = new HashMap<>(Map.of("enabled", "false"));
+            boolean tunes = override.has("weight") || !override.path("metadata").isEmpty();
+            if (!tunes || (life == null && ofRest == 0)) {
+                params.putAll(expiry);
+            } else if (storesTwoExpiries(server)) {
+                params.putAll(
+                        life == null
+                                ? Map.of("enabledExpiresAtMillis", "0")
+                                : Map.of("enabledExpiresAfterSeconds", life));
+            } else if (life == null) {
+                terminal.note(
+                        "until the upgrade is finalized, a disabling ends with the weight or metadata of its address, at "
+                                + Table.time(ofRest));
+            } else {
+                throw new CommandFailure("--for: would also end the weight or metadata of this address's override"
+                        + " (expected: a finalized upgrade to 2.1.0; or no --for, and enable later)");
+            }
+            return params;
+        }
+
+        /** A server of 2.0.0 would ignore the second one. This check goes in 2.2.0. */
+        private static boolean storesTwoExpiries(RemoteServer server) throws IOException, InterruptedException {
+            return server.call(Call.get("v3/admin/core/state/summary").with("visible", true))
+                    .path("members")
+                    .valueStream()
+                    .anyMatch(member -> member.at("/figures/featureLevel").asInt(0) >= FeatureLevel.VERSION_2_1);
         }
     }
 
