@@ -138,15 +138,14 @@ class HttpCapacityTest {
                             .body()
                             .contains("127.0.0.1\""));
 
+            // In turn, since later connections can displace those whose requests are not read yet.
             held.open(CONNECTIONS, RawConnections.POLL);
+            Await.until("the log names the polls", SOON, () -> own.log().contains("resource=long-polls"));
             held.open(CONNECTIONS, RawConnections.STREAM);
+            Await.until("the log names the streams", SOON, () -> own.log().contains("resource=change-streams"));
             held.open(CONNECTIONS, RawConnections.UNFINISHED_HEAD);
 
             assertThat(head(held.open(get("/actuator/health/liveness")))).startsWith("HTTP/1.1 200");
-            Await.until(
-                    "the log names both",
-                    SOON,
-                    () -> own.log().contains("resource=long-polls") && own.log().contains("resource=change-streams"));
             assertThat(RawConnections.isClosed(stream)).isFalse();
             assertThat(send(own, "POST", "/v1/cs/configs?dataId=absent&group=g&content=x")
                             .body())

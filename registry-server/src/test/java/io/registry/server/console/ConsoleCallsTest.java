@@ -549,10 +549,15 @@ class ConsoleCallsTest implements NamingCallsContract {
     void aStoppedMemberIsNamedAndKnowsThePastAfterItsRestart() {
         there.register("past", "127.6.0.1", "");
         there.register("past", "127.6.0.2", "");
+        String past = "admin/ns/history/service?serviceName=past&atMillis=";
+        // An event can be dated after the answer to its call.
+        Await.until(
+                "the history has both",
+                AdminApi.WAIT,
+                () -> there.values(past + instant(), "ip").size() == 2);
         long both = instant();
         there.remove("past", "127.6.0.1");
         there.register("past", "127.6.0.3", "");
-        String past = "admin/ns/history/service?serviceName=past&atMillis=";
         assertThat(there.values(past + both, "ip")).containsExactly("127.6.0.1", "127.6.0.2");
 
         try (AdminApi.Lines lines = there.watch("admin/core/state/summary")) {
