@@ -1,5 +1,5 @@
 // The permissions of roles. They are chosen from lists, because a resource holds a namespace's id and people know its name.
-/** @import {Params, Permission} from '../types.js' */
+/** @import {Permission} from '../types.js' */
 /** @import {Field, Values} from '../action.js' */
 import {propose} from '../action.js';
 import {get} from '../api.js';
@@ -130,10 +130,20 @@ export async function grantTo(role) {
       path: 'auth/permission',
       params: {role: values.role, resource: resource(values), action: values.action},
     }),
+    report: (_, values) => t('permissionGranted', values.role ?? '', term('action', values.action), resource(values)),
   });
 }
 
-/** @param {string} path @param {Params} params @param {string | (() => unknown)} effect */
+/** @type {Record<string, (params: Record<string, string>) => string>} */
+const REMOVED = {
+  'auth/user': ({username = ''}) => t('userRemoved', username),
+  'auth/role': ({username = '', role = ''}) => t('roleTakenFromUser', username, role),
+  'auth/role/definition': ({role = ''}) => t('roleRemoved', role),
+  'auth/permission': ({role = '', action, resource = ''}) =>
+    t('permissionRevoked', role, term('action', action), resource),
+};
+
+/** @param {string} path @param {Record<string, string>} params @param {string | (() => unknown)} effect */
 export function removal(path, params, effect, reversible = false) {
   return button(t('remove'), () =>
     propose({
@@ -143,6 +153,7 @@ export function removal(path, params, effect, reversible = false) {
       dangerous: true,
       effect: () => (effect instanceof Function ? effect() : effect),
       calls: () => ({method: 'DELETE', path, params}),
+      report: () => REMOVED[path]?.(params),
       undo: reversible ? () => ({method: 'POST', path, params}) : undefined,
     }),
   );

@@ -2,6 +2,13 @@
 export default {
   errorDetail: 'Details: {0}',
 
+  // Changes of permissions
+  permissionGranted: 'The role {0} now has "{1}" on {2}.',
+  permissionRevoked: 'The role {0} no longer has "{1}" on {2}.',
+  userRemoved: 'The user {0} was removed.',
+  roleRemoved: 'The role {0} was removed.',
+  roleTakenFromUser: '{0} no longer has the role {1}.',
+
   // No answer of the server
   'error.no-answer': 'The server did not answer.',
   'error.proxy-error': 'A proxy answered with status {status} in place of the server.',

@@ -2,6 +2,13 @@
 export default {
   errorDetail: '详细信息（服务器原文）：{0}',
 
+  // Changes of permissions
+  permissionGranted: '已授予角色 {0} 对 {2} 的“{1}”权限。',
+  permissionRevoked: '已收回角色 {0} 对 {2} 的“{1}”权限。',
+  userRemoved: '已删除用户 {0}。',
+  roleRemoved: '已删除角色 {0}。',
+  roleTakenFromUser: '已解除用户 {0} 的角色 {1}。',
+
   // No answer of the server
   'error.no-answer': '服务器没有响应。',
   'error.proxy-error': '代理代替服务器返回了状态码 {status}。',
