@@ -82,6 +82,7 @@ export function exportEntries({filter, batches, total, rows}) {
         params: filter.ids ? {namespaceId, ids: ids.join()} : {...filter, fromEntry, beforeEntry},
         saveAs: batches.length > 1 ? `${stem}-${i + 1}-of-${batches.length}.zip` : `${stem}.zip`,
       })),
+    report: () => t('export.done', entryCount(total)),
   });
 }
 

@@ -79,5 +79,6 @@ function undo(namespaceId, id) {
     allowed: () => changing().every(name => mayChange({...name, namespaceId})),
     ready: () => changing().length > 0,
     calls: ({message}) => undoCall(namespaceId, id, message),
+    report: () => t('changeSet.undone', id),
   });
 }

@@ -10,7 +10,7 @@ import {t} from '../text.js';
 import {loaded} from '../ui.js';
 import {changeEntry, undoing} from './change-sets.js';
 import {sideBySide} from './diff.js';
-import {audience, configPermission, entryKey, fullName, messageField, readEntry, stateOf} from './editor.js';
+import {audience, configPermission, entryKey, fullName, mention, messageField, readEntry, stateOf} from './editor.js';
 import {healing, healingHint} from './rollback.js';
 
 /** @typedef {Details & {content: string, appName: string, encryptedDataKey?: string}} Text */
@@ -85,6 +85,7 @@ export function rollBack(key, nid, present) {
       present = data;
       return [key];
     },
+    report: () => t(present ? 'textRestored' : 'entriesRestored', mention(key)),
     next: () => link('entry', entryKey(key)),
   });
 }

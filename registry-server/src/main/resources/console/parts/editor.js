@@ -39,6 +39,9 @@ export const place = ({namespaceId, groupName}) => `${namespaceName(namespaceId)
 /** Names an entry in a dialog, which covers the heading. @param {Key} key */
 export const fullName = key => `${place(key)} / ${key.dataId}`;
 
+/** Names an entry in a sentence. @param {Key} key */
+export const mention = key => t('entryIn', key.dataId, namespaceName(key.namespaceId));
+
 /** The reason for a change, which its version keeps. */
 export const messageField = (value = '') => ({
   name: 'message',

@@ -12,7 +12,7 @@ import {loaded, notice, valueOf} from '../ui.js';
 import {nameOf} from './applications.js';
 import {sideBySide} from './diff.js';
 import {ABSENT, audience, configPermission, dataKeyOf, entryKey, followListeners, fullName} from './editor.js';
-import {messageField, named, readEntry, shareOf} from './editor.js';
+import {mention, messageField, named, readEntry, shareOf} from './editor.js';
 import {healing, healingHint} from './rollback.js';
 
 const PATH = 'admin/cs/config/gray';
@@ -65,8 +65,11 @@ export function followRelease(key) {
 /** @param {Key} key @param {Params} params @returns {Call} */
 const put = (key, params) => ({method: 'PUT', path: PATH, params: {...entryKey(key), ...params}});
 
-/** What the dialogs of a release share. The server compares only its text, so the guard adds its rule. @param {GrayText} release */
-function about(release) {
+/**
+ * What the dialogs of a release share. The server compares only its text, so the guard adds its rule.
+ * @param {GrayText} release @param {'saved' | 'widened' | 'promoted' | 'stopped'} outcome
+ */
+function about(release, outcome) {
   /** @param {GrayText | null} [each] */
   const state = each => (each ? [each.md5, ruleOf(each)] : null);
   async function read() {
@@ -77,6 +80,7 @@ function about(release) {
     subject: `${fullName(release)} · ${release.grayName}`,
     need: configPermission('operate', release),
     guard: {seen: state(release), read},
+    report: () => t(`gray.${outcome}`, release.grayName, mention(release)),
   };
 }
 
@@ -249,6 +253,7 @@ export function startRelease(key, text, editor) {
     ],
     calls: values =>
       put(key, {grayName: values.grayName, ...ruleOf(values), ...text, casMd5: ABSENT, message: values.message}),
+    report: (_, {grayName = ''}) => t('gray.started', grayName, mention(key)),
   });
 }
 
@@ -263,7 +268,7 @@ function reached(release) {
 export function changeText(release, text, editor) {
   propose({
     ...editor,
-    ...about(release),
+    ...about(release, 'saved'),
     // A new text leaves the rule alone, so that may have changed.
     guard: undefined,
     title: () => t('save'),
@@ -280,7 +285,7 @@ export const canWiden = ({grayName}) => !grayName.startsWith('tag_');
 export function widen(release) {
   const condition = {grayName: release.grayName, casMd5: release.md5};
   propose({
-    ...about(release),
+    ...about(release, 'widened'),
     title: () => t('gray.widen'),
     fields: [...ruleFields(release, release), messageField()],
     effect: preview(release, release),
@@ -295,7 +300,7 @@ export function promote(release, plain) {
   // Only an edit of which the dialog warns may be replaced.
   const casMd5 = () => (release.replacesEdit && plain ? plain.md5 : 'unedited');
   propose({
-    ...about(release),
+    ...about(release, 'promoted'),
     title: () => t('gray.promote'),
     fields: [messageField()],
     effect: () => [
@@ -323,7 +328,7 @@ export function promote(release, plain) {
 export function stop(release) {
   const {grayName, content, type} = release;
   propose({
-    ...about(release),
+    ...about(release, 'stopped'),
     title: () => t('gray.stop'),
     fields: [messageField()],
     dangerous: true,

@@ -12,7 +12,7 @@ import {changeEntry, undoing} from '../parts/change-sets.js';
 import {comparison} from '../parts/changes.js';
 import {configurationTabs} from '../parts/configuration-tabs.js';
 import {merged} from '../parts/diff.js';
-import {audience, configPermission, dataKeyOf, entryKey, isCiphertext, messageField} from '../parts/editor.js';
+import {audience, configPermission, dataKeyOf, entryKey, isCiphertext, mention, messageField} from '../parts/editor.js';
 import {PAGE_SIZE, entryCount, fieldNames, listableNamespaces} from '../parts/entries.js';
 import {mayChange, nameKey, tally, wrapping} from '../parts/entries.js';
 import {formatOf, hasSyntaxCheck} from '../parts/formats.js';
@@ -310,5 +310,6 @@ function copy(source, target, lead) {
       audience(entry),
     ],
     calls: ({message}) => changeEntry(entry, target, change, {message}),
+    report: () => t('entrySaved', mention(entry)),
   });
 }

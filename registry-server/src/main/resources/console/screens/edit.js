@@ -36,6 +36,7 @@ import {
   guard,
   isCiphertext,
   leftOut,
+  mention,
   messageField,
   place,
   readEntry,
@@ -349,6 +350,7 @@ function discard({draft}, back) {
       comparison(draft.key, draft.base, filled(draft), t('asOpened'), t('yourText')),
     ],
     calls: () => [],
+    report: () => t('editsDiscarded'),
     done: () => leave(draft, back),
   });
 }
@@ -455,5 +457,6 @@ function confirmSave(work, syntax, toSome) {
     need: configPermission('operate', key),
     // After a save whose answer got lost, the base is what that has stored.
     calls: ({message}) => changeEntry(key, draft.base, {...changes, content, encryptedDataKey}, {message}),
+    report: () => t('entrySaved', mention(key)),
   });
 }

@@ -16,6 +16,7 @@ import {
   followEntry,
   followListeners,
   fullName,
+  mention,
   messageField,
   place,
   recipients,
@@ -308,5 +309,6 @@ function remove(entry, heal = false) {
     },
     calls: ({message, heal: asked}) =>
       changeEntry(entry, entry, {delete: true}, {message, heal: asked === 'true' ? 'always' : undefined}),
+    report: () => t('entries.deleted', mention(entry)),
   });
 }

@@ -190,6 +190,7 @@ function rewind(plan, readMillis) {
       path: PATH,
       params: {namespaceId, atMillis, token: plan.token, evenIfIncomplete: !complete || undefined},
     }),
+    report: () => t('rewound', namespaceName(namespaceId), time(atMillis)),
     async reread() {
       const now = serverNow();
       const {data} = await get(PATH, {namespaceId, atMillis, pageSize: 1});

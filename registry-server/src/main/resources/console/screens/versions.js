@@ -7,7 +7,16 @@ import {html, nothing} from '../lit.js';
 import {once} from '../live.js';
 import {changeSetCard} from '../parts/change-set-card.js';
 import {author, comparison, heldText, reason, rollBack} from '../parts/changes.js';
-import {chosenEntry, configPermission, entryTabs, followEntry, fullName, place, trailTo} from '../parts/editor.js';
+import {
+  chosenEntry,
+  configPermission,
+  entryTabs,
+  followEntry,
+  fullName,
+  mention,
+  place,
+  trailTo,
+} from '../parts/editor.js';
 import {mayChange} from '../parts/entries.js';
 import {followRelease, recordedRule, ruleText} from '../parts/gray.js';
 import {administers} from '../rights.js';
@@ -59,6 +68,7 @@ function purge(key, exists) {
     dangerous: true,
     effect: () => [html`<p>${t('purgeEffect')}</p>`, notice('warn', t(exists ? 'purgeKeepsText' : 'purgeEndsRestore'))],
     calls: () => ({method: 'DELETE', path: 'admin/cs/history', params: key}),
+    report: () => t('purged', mention(key)),
   });
 }
 

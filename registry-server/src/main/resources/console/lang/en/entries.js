@@ -43,6 +43,7 @@ export default {
     'Downloads a zip archive that this server and Nacos can import. It holds the texts as they are stored, with any passwords in them.',
   'export.several': 'These entries need {0} archives. Your browser may ask you to allow several downloads.',
   'export.noReleases': 'Gray releases are left out: the archive holds only base texts. These entries have one:',
+  'export.done': 'Exported {0}.',
   'clone.title': 'Clone',
   'clone.target': 'Into the namespace',
   'clone.choose': 'Choose where the copies go. You then see what would change.',

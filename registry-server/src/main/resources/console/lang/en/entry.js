@@ -5,6 +5,7 @@ export default {
   description: 'Description',
   tags: 'Tags',
   modified: 'Changed',
+  entryIn: '{0} in {1}',
   entryOverview: 'Overview',
   listeners: 'Listeners',
   noListeners: 'No client listens.',
@@ -64,8 +65,10 @@ export default {
   editEntry: 'Edit {0}',
   createNamed: 'Create {0}',
   tagsHint: 'comma-separated',
+  entrySaved: 'Saved {0}.',
   unsaved: 'Unsaved',
   discardEdits: 'These edits are not saved, and will be lost.',
+  editsDiscarded: 'Discarded your edits.',
   editsKept: 'Your edits of {0} are not saved. This tab keeps them.',
   editsOfUser: 'This tab keeps unsaved edits by {0}. Log in as {0} to continue with them.',
   readOnlyEntry: 'You cannot save this entry. That needs {0}.',
@@ -132,6 +135,8 @@ export default {
   showChange: 'Show change',
   rollBack: 'Restore this text',
   restoreEntry: 'Restore',
+  textRestored: 'Restored the earlier text of {0}.',
+  entriesRestored: 'Restored {0}.',
   deletedLead: 'Deleted entries can be restored while their versions are kept.',
   deletedAt: 'Deleted',
   noDeleted: 'No deleted entry is kept in this namespace.',
@@ -142,6 +147,7 @@ export default {
   'changeSet.updated': 'Rolls back:',
   'changeSet.created': 'Restores, without their gray releases:',
   'changeSet.deleted': 'Deletes:',
+  'changeSet.undone': 'Undid the change set {0}.',
   'changeSet.undoneAlready': 'The entries are as they were before this change set.',
   'changeSet.steps':
     'This takes {0} steps, because one change set cannot hold it. If a step fails, the earlier ones stay.',
@@ -154,6 +160,11 @@ export default {
   'gray.widen': 'Widen',
   'gray.promote': 'Promote',
   'gray.stop': 'Stop',
+  'gray.started': 'Started the gray release {0} of {1}.',
+  'gray.saved': 'Saved the text of the gray release {0} of {1}.',
+  'gray.widened': 'Changed the rule of the gray release {0} of {1}.',
+  'gray.promoted': 'Promoted the gray release {0} of {1}.',
+  'gray.stopped': 'Stopped the gray release {0} of {1}.',
   'gray.editText': 'Change text',
   'gray.name': 'Name of the release',
   'gray.rule': 'Rule',
@@ -212,6 +223,7 @@ export default {
   purge: 'Purge versions',
   purgeEffect:
     'All versions of this entry are erased for good. Each running member removes them from its data directory within a minute. Earlier backups and exports still hold them.',
+  purged: 'Purged the versions of {0}.',
   purgeKeepsText: 'The present text stays. If it holds the secret, change it first.',
   purgeEndsRestore: 'This entry can then no longer be restored.',
 
@@ -236,6 +248,7 @@ export default {
   previewAgain: 'Refresh',
   rewindNamespace: 'Take back',
   rewindAnyway: 'Take back what is known',
+  rewound: 'Took {0} back to {1}.',
   rewindEffect:
     'The entries return to their state at {0}, and their listeners get the changes at once. If the preview is out of date, nothing is written.',
 };

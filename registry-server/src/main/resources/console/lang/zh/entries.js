@@ -41,6 +41,7 @@ export default {
   'export.effect': '将下载一个 zip 压缩包，可导入本服务或 Nacos。其中是配置的原始内容，包括内容里的密码。',
   'export.several': '这些配置项需要分成 {0} 个压缩包，浏览器可能会询问是否允许下载多个文件。',
   'export.noReleases': '压缩包只包含正式内容，不含灰度发布。以下配置有灰度发布：',
+  'export.done': '已导出 {0}。',
   'clone.title': '克隆',
   'clone.target': '目标命名空间',
   'clone.choose': '请选择副本的位置，随后会显示将发生的变更。',

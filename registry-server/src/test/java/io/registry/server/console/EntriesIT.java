@@ -124,13 +124,13 @@ class EntriesIT extends BrowserSuite {
 
         page.getByLabel("difference in line 2").check();
         page.getByLabel("difference in line 5").check();
-        tab.click("Copy 2 selected to live").confirm().sees("Done: Copy to live");
+        tab.click("Copy 2 selected to live").confirm().sees("Saved a.yaml in live.");
 
         assertThat(entries.field("live", "G/a.yaml", "content")).isEqualTo("db: live\npool: 20\nx: 1\nlast: 1\nnew: 1");
         assertThat(entries.field("live", "G/a.yaml", "desc")).isEqualTo("kept");
         assertThat(page.locator("text-diff input")).hasCount(1);
         page.getByLabel("difference in line 1").check();
-        tab.click("Copy 1 selected to stage").confirm().sees("Done: Copy to stage");
+        tab.click("Copy 1 selected to stage").confirm().sees("Saved a.yaml in stage.");
         assertThat(entries.field("stage", "G/a.yaml", "content")).startsWith("db: live\n");
     }
 
@@ -207,7 +207,7 @@ class EntriesIT extends BrowserSuite {
             assertThat(api.values(gray, "labels")).containsExactly("AppName=near,far");
 
             append("edit?grayName=canary&" + key, "0");
-            tab.click("^\\s*Save\\s*$").confirm().sees("Done: Save").click("Versions");
+            tab.click("^\\s*Save\\s*$").confirm().sees("Saved the text of the gray release").click("Versions");
             assertThat(tab.row("Gray release canary"))
                     .containsText(new String[] {"AppName=near, far", "AppName=near, far", "127.0.9.1"});
             assertThat(page.locator("text-diff :is(del, ins) code")).hasText(new String[] {"size: 10", "size: 100"});
@@ -221,7 +221,7 @@ class EntriesIT extends BrowserSuite {
             tab.click("Promote").sees("changed after this release began");
             entries.publish("public", name, "size: unseen", "");
             tab.confirm().sees("Nothing was saved").click("Cancel").sees("size: unseen");
-            tab.click("Promote").confirm().sees("Done: Promote");
+            tab.click("Promote").confirm().sees("Promoted the gray release");
             assertThat(entries.field("public", name, "content")).isEqualTo("password: hush\nsize: 100");
             assertThat(api.get(gray)).isEmpty();
         }

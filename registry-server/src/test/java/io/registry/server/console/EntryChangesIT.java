@@ -76,7 +76,7 @@ class EntryChangesIT extends BrowserSuite {
 
         tab.sees("Versions: 3").seesRow("new", "Deleted").click("Undo the change set");
         tab.sees("Restores, without").checkAccessibility("change-set-undo");
-        tab.confirm().sees("Done: Undo the change set");
+        tab.confirm().sees("Undid the change set");
         assertThat(entries.count("to")).isEqualTo(3);
     }
 
@@ -146,7 +146,7 @@ class EntryChangesIT extends BrowserSuite {
         api.call("PUT", release + "&percent=5&content=4");
 
         tab.sees("5% of the addresses").click("Delete").sees("also stops its gray releases");
-        tab.confirm().sees("Done: Delete");
+        tab.confirm().sees("Deleted a in gray.");
 
         assertThat(page.locator(".toast")).not().containsText("Undo");
     }
@@ -156,7 +156,7 @@ class EntryChangesIT extends BrowserSuite {
         entries.publish("saves", "G/a", "text", "");
         edit("saves", "a", "");
         page.locator(".fields").getByLabel("Application").fill("shop");
-        tab.click("Save").confirm().sees("Done: Save");
+        tab.click("Save").confirm().sees("Saved a in saves.");
         undo();
         assertThat(entries.field("saves", "G/a", "appName")).isEmpty();
 
@@ -179,14 +179,14 @@ class EntryChangesIT extends BrowserSuite {
         });
         tab.confirm().sees("The server did not answer");
         assertThat(page.getByText("Unsaved")).hasCount(0);
-        tab.confirm().sees("Done: Save").sees("Because");
+        tab.confirm().sees("Saved a in saves.").sees("Because");
     }
 
     @Test
     void anUndoNamesTheEntryInItsWayAndIsRecordedInTheReadersLanguage() {
         entries.publish("undos", "G/a", "1", "");
         edit("undos", "a", "2");
-        tab.click("Save").confirm().sees("Done: Save").page().locator(".toast").hover();
+        tab.click("Save").confirm().sees("Saved a in undos.").page().locator(".toast").hover();
         entries.publish("undos", "G/a", "3", "");
         tab.click("Undo").sees("Nothing was undone, because entries have changed since then: G/a.");
 
@@ -205,7 +205,7 @@ class EntryChangesIT extends BrowserSuite {
         page.keyboard().insertText("mine");
         tab.click("Save").click("Continue with mine");
         page.getByLabel("Data ID").fill("free");
-        tab.click("Save").confirm().sees("Done: Save");
+        tab.click("Save").confirm().sees("Saved free in names.");
 
         assertThat(Stream.of("content", "type", "appName", "configTags")
                         .map(field -> entries.field("names", "DEFAULT_GROUP/free", field)))
@@ -310,7 +310,7 @@ class EntryChangesIT extends BrowserSuite {
             own.logIn("nacos", Administrator.PASSWORD);
 
             assertThat(own.page().getByLabel("Message")).hasValue("In time");
-            own.confirm().sees("Done: Save");
+            own.confirm().sees("Saved late in public.");
             assertThat(own.page().locator(".entry-text")).hasText("kept");
         }
     }

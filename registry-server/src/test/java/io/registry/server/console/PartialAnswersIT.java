@@ -103,7 +103,7 @@ class PartialAnswersIT extends BrowserSuite {
         tab.confirm().sees("Changed meanwhile: G/moving").checkInBothLanguages("promote", "期间有变更");
         assertThat(tab.page().locator("dialog")).containsText("second-fix");
 
-        tab.confirm().sees("Done");
+        tab.confirm().sees("Promoted the gray release canary of moving in public.");
         assertThat(entries.field("public", "G/moving", "content")).isEqualTo("new");
     }
 
@@ -173,13 +173,13 @@ class PartialAnswersIT extends BrowserSuite {
         entries.publish("past", "G/new", "theirs", "");
         tab.confirm().sees("Changed meanwhile:").sees("G/new").checkInBothLanguages("rewind", "期间有变更");
         assertThat(tab.page().locator("dialog")).containsText("1 to roll back, 0 to restore, 1 to delete");
-        tab.confirm().sees("Done");
+        tab.confirm().sees("Took past back to ");
 
         tab.go("versions?namespaceId=past&groupName=G&dataId=a").click("Restore this text");
         entries.publish("past", "G/a", "third", "");
         tab.confirm().sees("Changed meanwhile: G/a");
         assertThat(tab.page().locator("dialog")).containsText("third");
-        tab.confirm().sees("Done: Restore");
+        tab.confirm().sees("Restored the earlier text of a in past.");
         assertThat(entries.field("past", "G/a", "content")).isEqualTo("second");
     }
 
