@@ -57,6 +57,7 @@ export default {
   'error.wrong-login': 'Wrong user name or password.',
   'error.too-many-logins': 'Too many logins have failed. Try again in {seconds} s.',
   'error.source-down': 'The login cannot be checked, because {source} is unavailable. {detail}',
+  'error.source-off': '{source} is not set up on this server. {detail}',
 
   // Accounts
   'error.account-name':
@@ -99,6 +100,11 @@ export default {
   'error.member-alias': 'The server at {address} calls itself {advertised}. Add it under that address.',
   'error.member-lost': '{address} has not found this cluster yet. Give it the addresses of the members, and try again.',
   'error.no-member': '{address} is no member of this cluster.',
+  'error.member-down': 'The member {address} does not answer. Start it, or remove it. {detail}',
+  'error.members-unchanged': 'The change of the members has failed. Look at the members, and try again. {detail}',
+  'error.versions-differ': '{address} runs another version than this member. Upgrade all members first.',
+  'error.standalone': 'This needs a cluster, and this server is no member of one.',
+  'error.not-restored': 'The backup was not restored, or not completely. {detail}',
   'error.majority-needed':
     'The member cannot be removed: of the {left} that would stay, {answering} would answer, and a majority is {needed}.',
   betweenSentences: ' ',
@@ -108,10 +114,19 @@ export default {
   // Values
   'error.conflict': 'Nothing was saved: this has changed meanwhile, or already exists.',
   'error.bad-value': '"{value}" is not allowed as {parameter}. {detail}',
+  'error.bad-parameter': 'The server does not accept this {parameter}. {detail}',
   'error.required': 'Enter the {parameter}.',
   'error.too-long': 'The {parameter} may have at most {max} characters.',
   'error.whole-number': 'The {parameter} must be a whole number.',
   'error.out-of-range': 'The {parameter} must be a whole number from {min} to {max}.',
+  'error.too-many-items': 'At most {max} {parameter} can be sent at once.',
+  'error.limit-reached':
+    'A limit of this member is reached. Remove what is no longer needed, or raise the limit. {detail}',
+  'error.memory-full':
+    'The server has no memory left for this. Remove what is no longer needed, or give it a larger heap. {detail}',
+  'error.busy': 'Too many requests of this kind are in progress. Try again in a moment. {detail}',
+  'error.list-too-long': 'This list is too long to be shown. Narrow it with a filter. {detail}',
+  'error.change-too-large': 'One change may have at most {max} bytes. Split it.',
   'error.too-many': 'The limit of {max} is reached. Remove some that are no longer needed.',
 
   // Names, which the forms check too
@@ -134,6 +149,9 @@ export default {
   'error.network-taken': 'The network {network} belongs to the zone {zone} already.',
   'error.ephemeral-instance': 'An ephemeral instance cannot be removed. Stop its application, or drain its address.',
   'error.no-client': 'This client is no longer connected, or has registered nothing.',
+  'error.nothing-set': 'Set a weight, a state or metadata.',
+  'error.too-many-addresses': 'The drain of a client covers at most {max} addresses. Drain by IP address instead.',
+  'error.fixed-namespace': 'The namespace public can be neither changed nor deleted.',
   'error.namespace-not-empty': 'The namespace {id} is not empty, so it was not deleted. {detail}',
   'error.check-path':
     'The path "{value}" contains a blank or a control character. If the instance expects a blank, write %20.',
@@ -176,9 +194,11 @@ export default {
     '"{value}" is no condition. Write key=value or key=value1,value2, joined by && and with each key once.',
   'error.gray-name-reserved':
     'The name "beta" is only for a release to addresses, and "tag_" only for one to that tag. Choose another name.',
+  'error.no-gray-rule': 'Say who gets the release: addresses, labels or a percentage.',
   'error.namespace-changed':
     'Nothing was taken back, because the namespace has changed since the preview. Look at it again.',
   'error.history-incomplete': 'The history is not complete that far back.',
+  'error.set-incomplete': 'The history no longer has all versions of this change set. Restore its entries one by one.',
   'error.changed-since-set': 'Nothing was undone, because entries have changed since then: {entries}.',
 
   // Warnings of a rollback
@@ -215,6 +235,7 @@ export default {
   'error.text-after-end': 'More text follows after the end of the value.',
   'error.bad-character': 'The character {code} is not allowed.',
   'error.bad-escape': 'A backslash and u need four hexadecimal digits. Write two backslashes for one.',
+  'error.check-too-slow': 'The syntax check has taken too long. The text is too long or too complex.',
   'error.near-secret': 'The mistake is at or after a secret, which may need quotes or escapes.',
   'error.one-text': 'This is read as one text. A key needs a colon and a space after it.',
   'error.invisible': 'The character {code} is invisible, and becomes part of the key or value.',

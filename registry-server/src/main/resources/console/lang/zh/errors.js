@@ -54,6 +54,7 @@ export default {
   'error.wrong-login': '用户名或密码错误。',
   'error.too-many-logins': '登录失败次数过多，请在 {seconds} 秒后重试。',
   'error.source-down': '{source} 不可用，暂时无法验证登录。{detail}',
+  'error.source-off': '该服务器未启用 {source}。{detail}',
 
   // Accounts
   'error.account-name': '用户名和角色名最多 64 个字符，且不能包含空格、双引号或反斜杠。',
@@ -91,6 +92,11 @@ export default {
   'error.member-alias': '{address} 上的服务器对外公布的地址是 {advertised}，请使用该地址添加。',
   'error.member-lost': '{address} 尚未发现本集群。请为它配置各节点的地址后重试。',
   'error.no-member': '{address} 不是本集群的节点。',
+  'error.member-down': '节点 {address} 没有响应，请启动或移除该节点。{detail}',
+  'error.members-unchanged': '节点变更失败。请查看各节点的状态后重试。{detail}',
+  'error.versions-differ': '{address} 的版本与本节点不同，请先升级所有节点。',
+  'error.standalone': '该操作需要集群，而该服务器不是集群节点。',
+  'error.not-restored': '备份未恢复，或未完全恢复。{detail}',
   'error.majority-needed':
     '无法移除该节点：剩余的 {left} 个节点中只有 {answering} 个有响应，而多数派至少需要 {needed} 个。',
   betweenSentences: '',
@@ -100,10 +106,17 @@ export default {
   // Values
   'error.conflict': '未保存：内容已被他人修改，或已存在。',
   'error.bad-value': '{parameter}不能为“{value}”。{detail}',
+  'error.bad-parameter': '服务器不接受所填的{parameter}。{detail}',
   'error.required': '请填写{parameter}。',
   'error.too-long': '{parameter}最多 {max} 个字符。',
   'error.whole-number': '{parameter}必须是整数。',
   'error.out-of-range': '{parameter}必须是 {min} 到 {max} 之间的整数。',
+  'error.too-many-items': '{parameter}一次最多提交 {max} 项。',
+  'error.limit-reached': '已达到该节点的限额。请删除不再需要的内容，或调高限额。{detail}',
+  'error.memory-full': '服务器没有足够的内存。请删除不再需要的内容，或加大堆内存。{detail}',
+  'error.busy': '正在处理的同类请求过多，请稍后重试。{detail}',
+  'error.list-too-long': '列表过长，无法显示。请用筛选条件缩小范围。{detail}',
+  'error.change-too-large': '单次变更不能超过 {max} 字节，请拆分后重试。',
   'error.too-many': '数量已达上限（{max}），请先删除不再需要的项。',
 
   // Names, which the forms check too
@@ -123,6 +136,9 @@ export default {
   'error.network-taken': '网段 {network} 已属于可用区 {zone}。',
   'error.ephemeral-instance': '临时实例无法删除。请停止其应用，或摘除该地址的流量。',
   'error.no-client': '该客户端已断开连接，或未注册任何实例。',
+  'error.nothing-set': '请设置权重、状态或元数据。',
+  'error.too-many-addresses': '按客户端摘除流量最多涵盖 {max} 个地址，请改为按 IP 地址摘除。',
+  'error.fixed-namespace': '命名空间 public 不能修改，也不能删除。',
   'error.namespace-not-empty': '命名空间 {id} 不为空，未删除。{detail}',
   'error.check-path': '路径“{value}”含有空白或控制字符。如果实例确实需要空格，请写成 %20。',
   'error.check-header-form': '第 {number} 个请求头无法发送。请用 ASCII 字符写成“名称:值”，且不能再含冒号。',
@@ -157,8 +173,10 @@ export default {
   'error.gray-labels':
     '“{value}”不是有效的条件。请写成 key=value 或 key=value1,value2，多个条件用 && 连接，每个 key 只能出现一次。',
   'error.gray-name-reserved': '名称 beta 仅用于按地址灰度，tag_ 开头的名称仅用于按对应标签灰度，请换一个名称。',
+  'error.no-gray-rule': '请指定灰度范围：地址、标签或百分比。',
   'error.namespace-changed': '未回滚：预览之后该命名空间又有变更，请重新预览。',
   'error.history-incomplete': '该时间点的历史版本不完整。',
+  'error.set-incomplete': '历史版本中该变更集的版本已不完整，请逐个恢复其中的配置。',
   'error.changed-since-set': '未撤销：以下配置此后又被修改过：{entries}。',
 
   // Warnings of a rollback
@@ -193,6 +211,7 @@ export default {
   'error.text-after-end': '值结束后还有多余的内容。',
   'error.bad-character': '不允许使用字符 {code}。',
   'error.bad-escape': '反斜杠加 u 之后必须是四位十六进制数；要表示反斜杠本身，请连写两个。',
+  'error.check-too-slow': '语法检查超时：内容过长或过于复杂。',
   'error.near-secret': '错误位于密钥处或其后，该值可能需要加引号或转义。',
   'error.one-text': '此处会被整体当作一个字符串；键后面需要英文冒号和空格。',
   'error.invisible': '字符 {code} 不可见，会成为键或值的一部分。',

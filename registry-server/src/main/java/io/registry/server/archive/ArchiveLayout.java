@@ -1,6 +1,5 @@
 package io.registry.server.archive;
 
-import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.model.Fault;
@@ -66,11 +65,10 @@ public final class ArchiveLayout {
         String root = described.get(0);
         for (String other : described) {
             if (!other.startsWith(root)) {
-                throw Fault.TWO_EXPORTS.on(
-                        invalid(
-                                "file",
-                                "exports in " + UntrustedText.sanitize(root) + " and " + UntrustedText.sanitize(other),
-                                "one export for each import"),
+                throw Fault.TWO_EXPORTS.refusal(
+                        "file",
+                        "exports in " + UntrustedText.sanitize(root) + " and " + UntrustedText.sanitize(other),
+                        "one export for each import",
                         root,
                         other);
             }
@@ -93,12 +91,11 @@ public final class ArchiveLayout {
             }
             for (String path : below) {
                 if (directory(path).equals(inner) && CONFIGURATION.matcher(path).find()) {
-                    throw Fault.MIXED_DIRECTORY.on(
-                            invalid(
-                                    inner,
-                                    "has both " + UntrustedText.sanitize(path) + " and "
-                                            + UntrustedText.sanitize(deeper.get(0)),
-                                    "a group with its entries, or a directory of groups"),
+                    throw Fault.MIXED_DIRECTORY.refusal(
+                            UntrustedText.sanitize(inner),
+                            "has both " + UntrustedText.sanitize(path) + " and "
+                                    + UntrustedText.sanitize(deeper.get(0)),
+                            "a group with its entries, or a directory of groups",
                             inner);
                 }
             }
@@ -109,9 +106,7 @@ public final class ArchiveLayout {
     }
 
     public static RegistryException invalid(String what, String found, String expected) {
-        return new RegistryException(
-                ErrorCode.INVALID_PARAMETER,
-                UntrustedText.sanitize(what) + ": " + found + " (expected: " + expected + ")");
+        return Fault.badParameter(UntrustedText.sanitize(what), found, expected);
     }
 
     private static String directory(String path) {

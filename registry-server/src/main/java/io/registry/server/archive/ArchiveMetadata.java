@@ -62,7 +62,8 @@ public enum ArchiveMetadata {
             ConfigKey key = each.getKey();
             ConfigEntry entry = each.getValue();
             if (!entry.encryptedDataKey().isEmpty()) {
-                throw ArchiveLayout.invalid(key.toString(), "encrypted", "exportV2=true, which keeps the data key");
+                throw Fault.badParameter(
+                        UntrustedText.sanitize(key.toString()), "encrypted", "exportV2=true, which keeps the data key");
             } else if (!entry.application().isEmpty()) {
                 text.append(applicationKey(key))
                         .append('=')
@@ -132,9 +133,8 @@ public enum ArchiveMetadata {
                 .forEach(line -> {
                     String[] sides = line.split("=", 2);
                     if (sides.length < 2) {
-                        throw Fault.BAD_METADATA.on(
-                                ArchiveLayout.invalid(V1.file, UntrustedText.sanitize(line), "group.dataId.app=name"),
-                                V1.file);
+                        throw Fault.BAD_METADATA.refusal(
+                                V1.file, UntrustedText.sanitize(line), "group.dataId.app=name", V1.file);
                     }
                     applications.put(sides[0].strip(), sides[1].strip());
                     checkCount.accept(applications.size());
@@ -145,9 +145,8 @@ public enum ArchiveMetadata {
     /** Reads {@link #V2}: the fields of each item by {@code group/dataId}. Builds no tree, whose size the sender would choose. */
     public static Map<String, Map<String, String>> items(String text, IntConsumer checkCount) {
         if (text.lines().anyMatch(line -> line.length() > LINE_MAX)) {
-            throw Fault.BAD_METADATA.on(
-                    ArchiveLayout.invalid(V2.file, "a line is too long", "at most " + LINE_MAX + " characters"),
-                    V2.file);
+            throw Fault.BAD_METADATA.refusal(
+                    V2.file, "a line is too long", "at most " + LINE_MAX + " characters", V2.file);
         }
         Map<String, Map<String, String>> items = new LinkedHashMap<>();
         try {
@@ -167,17 +166,14 @@ public enum ArchiveMetadata {
                 }
             }
         } catch (MarkedYAMLException e) {
-            throw Fault.BAD_METADATA.on(
-                    ArchiveLayout.invalid(
-                            V2.file,
-                            "line " + (e.getProblemMark().getLine() + 1) + ": "
-                                    + UntrustedText.sanitize(e.getProblem()),
-                            "YAML"),
+            throw Fault.BAD_METADATA.refusal(
+                    V2.file,
+                    "line " + (e.getProblemMark().getLine() + 1) + ": " + UntrustedText.sanitize(e.getProblem()),
+                    "YAML",
                     V2.file);
         } catch (YAMLException | IllegalArgumentException e) {
-            throw Fault.BAD_METADATA.on(
-                    ArchiveLayout.invalid(V2.file, UntrustedText.sanitize(String.valueOf(e.getMessage())), "YAML"),
-                    V2.file);
+            throw Fault.BAD_METADATA.refusal(
+                    V2.file, UntrustedText.sanitize(String.valueOf(e.getMessage())), "YAML", V2.file);
         }
         return items;
     }
@@ -197,11 +193,10 @@ public enum ArchiveMetadata {
     }
 
     private static RegistryException unexpected(Event event) {
-        return Fault.BAD_METADATA.on(
-                ArchiveLayout.invalid(
-                        V2.file,
-                        "line " + (event.getStartMark().getLine() + 1),
-                        "one item of plain fields for each entry, with group and dataId"),
+        return Fault.BAD_METADATA.refusal(
+                V2.file,
+                "line " + (event.getStartMark().getLine() + 1),
+                "one item of plain fields for each entry, with group and dataId",
                 V2.file);
     }
 

@@ -24,21 +24,23 @@ public final class AccountChecks {
     public static void checkImportedUser(String name, String hash, Passwords passwords) {
         AccountOperator.checkName("username", name);
         if (name.equals(Account.ADMINISTRATOR)) {
-            throw AccountOperator.invalid("username: " + name + " (expected: another user than the administrator)");
+            throw Fault.BAD_PARAMETER.error(
+                    "username: " + name + " (expected: another user than the administrator)", "username");
         }
         if (!BCRYPT.matcher(hash).matches()) {
-            throw AccountOperator.invalid("passwordHash: of another form (expected: bcrypt with a cost from 4 to 12)");
+            throw Fault.BAD_PARAMETER.error(
+                    "passwordHash: of another form (expected: bcrypt with a cost from 4 to 12)", "passwordHash");
         }
         if (passwords.matches(Account.ADMINISTRATOR, hash)) {
-            throw AccountOperator.invalid(
-                    "passwordHash: that of a well-known default (expected: that of another password)");
+            throw Fault.BAD_PARAMETER.error(
+                    "passwordHash: that of a well-known default (expected: that of another password)", "passwordHash");
         }
     }
 
     public static void checkPermission(String resource, String action) {
         String why = PermissionPattern.of(resource, action).whyUseless();
         if (why != null && !isAiOrLock(resource)) {
-            throw Fault.USELESS_PERMISSION.invalid("resource: " + resource + " can match nothing: " + why, resource);
+            throw Fault.USELESS_PERMISSION.error("resource: " + resource + " can match nothing: " + why, resource);
         }
     }
 

@@ -46,8 +46,8 @@ public final class ExternalUsers {
         String source = external.source();
         String id = external.id();
         if (id.isEmpty() || id.length() > ID_MAX) {
-            throw AccountOperator.invalid(
-                    "id at " + source + ": " + id.length() + " characters (expected: 1.." + ID_MAX + ")");
+            throw Fault.BAD_PARAMETER.error(
+                    "id at " + source + ": " + id.length() + " characters (expected: 1.." + ID_MAX + ")", "id");
         }
         Account known = accounts().external(source, id);
         return known != null && external.groupRoles().equals(known.groupRoles())
@@ -82,7 +82,7 @@ public final class ExternalUsers {
         AccountOperator.checkName("username", name);
         return put(name, new Account.External(source, "", List.of())).thenAccept(result -> {
             if (result == CommandResult.CONFLICT) {
-                throw Fault.USER_EXISTS.invalid("user '" + name + "' already exist!", name);
+                throw Fault.USER_EXISTS.error("user '" + name + "' already exist!", name);
             }
         });
     }

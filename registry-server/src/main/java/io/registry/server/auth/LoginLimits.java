@@ -2,7 +2,6 @@ package io.registry.server.auth;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
-import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.core.model.Fault;
 import java.time.Duration;
@@ -119,7 +118,6 @@ final class LoginLimits {
 
     private static RegistryException overLimit(long waitNanos) {
         long seconds = TimeUnit.NANOSECONDS.toSeconds(waitNanos) + 1;
-        return Fault.TOO_MANY_LOGINS.error(
-                ErrorCode.OVER_LIMIT, "too many failed logins, try again in " + seconds + " s", seconds);
+        return Fault.TOO_MANY_LOGINS.error("too many failed logins, try again in " + seconds + " s", seconds);
     }
 }

@@ -1,6 +1,5 @@
 package io.registry.server.auth;
 
-import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.event.RegistryLoop;
@@ -78,7 +77,7 @@ public final class TokenOperator {
     public CompletionStage<Created> create(
             String creator, String user, String name, boolean readOnly, long expiresAtMillis) {
         if (name.length() > ApiToken.NAME_MAX || !NAME.matcher(name).matches()) {
-            throw Fault.TOKEN_NAME.invalid("name: " + UntrustedText.truncate(name) + " (expected: at most "
+            throw Fault.TOKEN_NAME.error("name: " + UntrustedText.truncate(name) + " (expected: at most "
                     + ApiToken.NAME_MAX + " letters, digits, blanks, dots, hyphens and underscores)");
         }
         String text = ApiTokens.generate(secrets);
@@ -103,7 +102,7 @@ public final class TokenOperator {
                 }
                 case ABSENT -> throw AccountOperator.unknown(user);
                 case CONFLICT ->
-                    throw Fault.TOKEN_EXISTS.invalid(
+                    throw Fault.TOKEN_EXISTS.error(
                             "name: " + name + " (expected: one that no other token of " + user + " has)", user, name);
             });
         });
@@ -142,7 +141,7 @@ public final class TokenOperator {
     private static long externalExpiry(long asked, long now) {
         long latest = now + EXTERNAL_LIFE_MAX.toMillis();
         if (asked > latest) {
-            throw Fault.TOKEN_TOO_LONG.invalid(
+            throw Fault.TOKEN_TOO_LONG.error(
                     "expiry: " + Instant.ofEpochMilli(asked) + " (expected: within " + EXTERNAL_LIFE_MAX.toDays()
                             + " days for an external user; give a pipeline a local user)",
                     EXTERNAL_LIFE_MAX.toDays());
@@ -167,7 +166,6 @@ public final class TokenOperator {
 
     private static RegistryException notFound(String description) {
         return Fault.NO_TOKEN.error(
-                ErrorCode.NOT_FOUND,
                 "API token: " + UntrustedText.truncate(description) + " (expected: one that is listed)");
     }
 

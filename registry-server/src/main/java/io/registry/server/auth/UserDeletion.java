@@ -116,7 +116,7 @@ public final class UserDeletion {
             }
             // Like Nacos, the deletion of an unknown local user succeeds.
             if (prefixed || !similar.isEmpty()) {
-                throw Fault.NO_USER.invalid(
+                throw Fault.NO_USER.error(
                         "username: " + UntrustedText.truncate(typed) + " (expected: the name of a user"
                                 + (similar.isEmpty()
                                         ? ", as the list of users or the audit log has it"

@@ -6,6 +6,7 @@ import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.Principal;
 import io.registry.server.auth.Rule;
 import io.registry.server.core.event.Origin;
+import io.registry.server.core.model.Fault;
 import io.registry.server.http.Access;
 import io.registry.server.http.AccessGuard;
 import io.registry.server.http.AuthFilter;
@@ -190,8 +191,7 @@ final class ChangeStreams {
         }
         if (!room.tryAcquire()) {
             rejected.increment();
-            throw new RegistryException(
-                    ErrorCode.OVER_LIMIT, "open streams: " + streamsMax + " (expected: fewer, try again later)");
+            throw Fault.BUSY.error("open streams: " + streamsMax + " (expected: fewer, try again later)");
         }
         LineStream stream;
         try {
@@ -280,10 +280,8 @@ final class ChangeStreams {
                 response = route.handler().handle(call);
             }
             if (response.length() > RESPONSE_BYTES_MAX) {
-                throw new RegistryException(
-                        ErrorCode.OVER_LIMIT,
-                        "bytes of this response: " + response.length() + " (expected in a stream: at most "
-                                + RESPONSE_BYTES_MAX + ", such as by a smaller pageSize)");
+                throw Fault.LIST_TOO_LONG.error("bytes of this response: " + response.length()
+                        + " (expected in a stream: at most " + RESPONSE_BYTES_MAX + ", such as by a smaller pageSize)");
             }
             return response;
         } catch (RejectedRequest e) {

@@ -1,7 +1,5 @@
 package io.registry.server.console;
 
-import io.registry.api.error.ErrorCode;
-import io.registry.api.error.RegistryException;
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.model.ClientId;
 import io.registry.server.auth.AccessPolicy;
@@ -13,6 +11,7 @@ import io.registry.server.core.client.EurekaMark;
 import io.registry.server.core.command.ClientCatalog;
 import io.registry.server.core.command.ClientCatalog.Published;
 import io.registry.server.core.config.ConfigNames;
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.push.ConfigListeners;
 import io.registry.server.core.push.HttpSubscriptions;
 import io.registry.server.diagnostics.ApplicationNames;
@@ -183,8 +182,7 @@ final class ClientVersionRoutes {
         clients.forEach(each -> {
             rows.merge(each, each, ClientVersion::plus);
             if (rows.size() > ROWS_MAX) {
-                throw new RegistryException(
-                        ErrorCode.OVER_LIMIT,
+                throw Fault.LIST_TOO_LONG.error(
                         "applications and versions: too many (expected: at most " + ROWS_MAX + "; name a namespace)");
             }
         });

@@ -53,7 +53,7 @@ public record CheckHeaders(List<String> allowed) {
         for (int i = 0; i < entries.length; i++) {
             Map.Entry<String, String> header = header(entries[i]);
             if (header == null && !entries[i].isBlank()) {
-                throw Fault.CHECK_HEADER_FORM.invalid(
+                throw Fault.CHECK_HEADER_FORM.error(
                         "healthChecker headers: number " + (i + 1)
                                 + " cannot be sent (expected: name:value in ASCII, without a second colon)",
                         i + 1);
@@ -61,7 +61,7 @@ public record CheckHeaders(List<String> allowed) {
             if (header != null && !isAllowed(header.getKey().toLowerCase(Locale.ROOT))) {
                 String name = UntrustedText.truncate(header.getKey());
                 String names = String.join(", ", allowed);
-                throw Fault.CHECK_HEADER_NAME.invalid(
+                throw Fault.CHECK_HEADER_NAME.error(
                         "healthChecker headers: " + name + " (expected: one of registry.health-check.headers: " + names
                                 + ")",
                         name,

@@ -36,8 +36,15 @@ public interface Dialect {
         return error(HttpErrors.status(code), code, message).because(Fault.kind(code));
     }
 
+    /** Renders an error with the status that its kind declares. */
     default Response error(RegistryException error) {
-        return error(error.code(), error.getMessage()).because(Fault.of(error));
+        String message = error.getMessage();
+        Response response = switch (Fault.conflictOf(error)) {
+            case NONE -> error(error.code(), message);
+            case ENTRIES -> ResultBody.error(409, ResultBody.Code.CONFLICT, message);
+            case CLUSTER -> error(409, error.code(), message);
+        };
+        return response.because(Fault.of(error));
     }
 
     /** Returns the response while the node is not ready. */

@@ -2,9 +2,9 @@ package io.registry.server.http;
 
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
-import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.codec.UntrustedText;
+import io.registry.server.core.model.Fault;
 import java.lang.reflect.Executable;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -99,7 +99,7 @@ final class JsonBody {
                     .collect(Collectors.joining(", "));
             throw invalid(field(e) + ": unknown (expected: one of " + known + ")");
         } catch (InvalidNullException e) {
-            throw new RegistryException(ErrorCode.MISSING_PARAMETER, field(e) + ": absent (expected: a value)");
+            throw Fault.REQUIRED.error(field(e) + ": absent (expected: a value)", field(e));
         } catch (ValueInstantiationException e) {
             throw e.getCause() instanceof RegistryException rejection ? rejection : e;
         } catch (InvalidDefinitionException e) {
@@ -132,7 +132,7 @@ final class JsonBody {
     }
 
     private static RegistryException invalid(String message) {
-        return new RegistryException(ErrorCode.INVALID_PARAMETER, message);
+        return Fault.BAD_PARAMETER.error(message, "body");
     }
 
     /** Jackson does not see annotations of types, which is what JSpecify's are. */

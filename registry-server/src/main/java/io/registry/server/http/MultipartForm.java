@@ -1,8 +1,8 @@
 package io.registry.server.http;
 
-import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.codec.UntrustedText;
+import io.registry.server.core.model.Fault;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
@@ -35,16 +35,15 @@ public final class MultipartForm {
             int start = headersEnd + BLANK_LINE.length();
             int end = headersEnd < 0 ? -1 : text.indexOf("\r\n" + delimiter, start);
             if (end < 0 || count > PARTS_MAX) {
-                throw new RegistryException(
-                        ErrorCode.INVALID_PARAMETER,
+                throw Fault.BAD_PARAMETER.error(
                         "body: unreadable at part " + count + " (expected: a multipart form of at most " + PARTS_MAX
-                                + " parts)");
+                                + " parts)",
+                        "body");
             }
             Matcher name = NAME.matcher(text).region(at, headersEnd);
             if (name.find() && parts.put(name.group(1), ByteBuffer.wrap(body, start, end - start)) != null) {
-                throw new RegistryException(
-                        ErrorCode.INVALID_PARAMETER,
-                        UntrustedText.sanitize(name.group(1)) + ": given twice (expected: once)");
+                throw Fault.BAD_PARAMETER.error(
+                        UntrustedText.sanitize(name.group(1)) + ": given twice (expected: once)", name.group(1));
             }
             at = end + 2;
         }

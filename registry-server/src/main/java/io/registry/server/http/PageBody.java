@@ -2,8 +2,8 @@ package io.registry.server.http;
 
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.registry.api.error.ErrorCode;
-import io.registry.api.error.RegistryException;
 import io.registry.proto.json.Utf8Json;
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.query.Page;
 import io.registry.server.core.query.Paging;
 import java.nio.charset.StandardCharsets;
@@ -30,7 +30,7 @@ public final class PageBody {
 
     private static void checkPage(long bytes) {
         if (bytes > BYTES_MAX) {
-            throw new RegistryException(
+            throw Fault.LIST_TOO_LONG.as(
                     ErrorCode.INVALID_PARAMETER, tooLong("page", BYTES_MAX, "by a smaller pageSize"));
         }
     }
@@ -86,7 +86,7 @@ public final class PageBody {
      */
     public static void checkRoom(Utf8Json body, long bytesMax, String shorter) {
         if (body.size() > bytesMax) {
-            throw new RegistryException(ErrorCode.OVER_LIMIT, tooLong("list", bytesMax, shorter));
+            throw Fault.LIST_TOO_LONG.error(tooLong("list", bytesMax, shorter));
         }
     }
 

@@ -1,7 +1,6 @@
 package io.registry.server.http;
 
-import io.registry.api.error.ErrorCode;
-import io.registry.api.error.RegistryException;
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.query.Paging;
 
 /** The parameters that choose a page. */
@@ -39,9 +38,10 @@ public final class PageParams {
     public static Param<Integer> positive(Param<Integer> param) {
         return param.map(value -> {
             if (value < 1) {
-                throw new RegistryException(
-                        ErrorCode.INVALID_PARAMETER,
-                        "Required parameter '" + param.name() + "' should be positive integer, current is " + value);
+                throw Fault.BAD_VALUE.error(
+                        "Required parameter '" + param.name() + "' should be positive integer, current is " + value,
+                        param.name(),
+                        value);
             }
             return value;
         });

@@ -1,6 +1,5 @@
 package io.registry.server.http;
 
-import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.proto.json.TruthWords;
 import io.registry.server.core.model.Fault;
@@ -267,8 +266,7 @@ public sealed class Param<T> implements Input {
 
         T absent(Dialect dialect) {
             if (otherwise == null) {
-                throw Fault.REQUIRED.error(
-                        ErrorCode.MISSING_PARAMETER, missing == null ? dialect.missing(this) : missing, name());
+                throw Fault.REQUIRED.error(missing == null ? dialect.missing(this) : missing, name());
             }
             return otherwise;
         }

@@ -134,7 +134,7 @@ public final class Params {
 
     /** Returns the error for an invalid value, which names the parameter, the value and the rule. */
     public static RegistryException refusal(String name, String value, String expected) {
-        return Fault.BAD_VALUE.invalid(
+        return Fault.BAD_VALUE.error(
                 "Parameter '" + UntrustedText.truncate(name) + "': " + UntrustedText.truncate(value) + " (expected: "
                         + expected + ")",
                 name,

@@ -1,8 +1,8 @@
 package io.registry.server.http;
 
-import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.api.model.ServiceKey;
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.naming.Traffic;
 import org.jspecify.annotations.Nullable;
 
@@ -57,7 +57,7 @@ public final class ServiceNames {
     public static ServiceKey grouped(String namespace, String groupedName) {
         int separator = groupedName.indexOf(ServiceKey.SEPARATOR);
         if (separator < 0) {
-            throw new RegistryException(ErrorCode.INVALID_PARAMETER, FORM);
+            throw Fault.SERVICE_NAME.error(FORM);
         }
         return grouped(namespace, groupedName, separator);
     }
@@ -65,7 +65,7 @@ public final class ServiceNames {
     private static ServiceKey grouped(String namespace, String groupedName, int separator) {
         String refusal = refusal(groupedName, separator);
         if (refusal != null) {
-            throw new RegistryException(ErrorCode.INVALID_PARAMETER, refusal);
+            throw Fault.SERVICE_NAME.error(refusal);
         }
         return new ServiceKey(
                 namespace,

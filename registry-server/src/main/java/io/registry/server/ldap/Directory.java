@@ -1,6 +1,5 @@
 package io.registry.server.ldap;
 
-import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.client.tls.TlsContexts;
 import io.registry.client.tls.TlsFiles;
@@ -287,6 +286,6 @@ final class Directory implements LoginSource {
     }
 
     private static RegistryException unavailable(String cause) {
-        return Fault.SOURCE_DOWN.error(ErrorCode.NOT_READY, "the LDAP directory is unavailable: " + cause, "LDAP");
+        return Fault.SOURCE_DOWN.error("the LDAP directory is unavailable: " + cause, "LDAP");
     }
 }

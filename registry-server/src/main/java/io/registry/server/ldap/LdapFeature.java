@@ -1,12 +1,11 @@
 package io.registry.server.ldap;
 
-import io.registry.api.error.ErrorCode;
-import io.registry.api.error.RegistryException;
 import io.registry.server.auth.ExternalLogins;
 import io.registry.server.auth.PasswordMemory;
 import io.registry.server.auth.PasswordMemory.Mark;
 import io.registry.server.core.member.PeerCall;
 import io.registry.server.core.member.Problem;
+import io.registry.server.core.model.Fault;
 import io.registry.server.feature.Feature;
 import io.registry.server.feature.NodeContext;
 import io.registry.server.http.Access;
@@ -99,8 +98,7 @@ public final class LdapFeature implements Feature {
         String user = call.params().get(USER);
         String password = call.params().get(PASSWORD);
         if (directory == null) {
-            throw new RegistryException(
-                    ErrorCode.ILLEGAL_STATE, "LDAP is off (expected: a server with registry.access.ldap.url)");
+            throw Fault.SOURCE_OFF.error("LDAP is off (expected: a server with registry.access.ldap.url)", "LDAP");
         }
         if (user == null && password != null) {
             throw PASSWORD.refusal("***", "only together with username");

@@ -5,6 +5,7 @@ import io.registry.api.error.RegistryException;
 import io.registry.server.auth.ExternalLogins;
 import io.registry.server.auth.Login;
 import io.registry.server.auth.Tokens;
+import io.registry.server.core.model.Fault;
 import io.registry.server.feature.Feature;
 import io.registry.server.feature.NodeContext;
 import io.registry.server.http.Access;
@@ -90,9 +91,9 @@ public final class OidcFeature implements Feature {
 
     private BrowserSignIn browsers() {
         if (browsers == null) {
-            throw new RegistryException(
-                    ErrorCode.ILLEGAL_STATE,
-                    "OIDC sign-in is off (expected: a server with registry.access.oidc.issuer, .client-id and .redirect-base)");
+            throw Fault.SOURCE_OFF.error(
+                    "OIDC sign-in is off (expected: a server with registry.access.oidc.issuer, .client-id and .redirect-base)",
+                    "OIDC");
         }
         if (node.readiness().isStarting()) {
             throw new RegistryException(ErrorCode.NOT_READY, "server is starting, please try again later!");

@@ -6,7 +6,6 @@ import com.nimbusds.jose.util.JSONObjectUtils;
 import com.nimbusds.oauth2.sdk.ParseException;
 import com.nimbusds.openid.connect.sdk.SubjectType;
 import com.nimbusds.openid.connect.sdk.op.OIDCProviderMetadata;
-import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.model.Fault;
@@ -263,6 +262,6 @@ final class ProviderDiscovery {
     }
 
     static RegistryException unavailable(String cause) {
-        return Fault.SOURCE_DOWN.error(ErrorCode.NOT_READY, "the OIDC provider is unavailable: " + cause, "OIDC");
+        return Fault.SOURCE_DOWN.error("the OIDC provider is unavailable: " + cause, "OIDC");
     }
 }

@@ -78,8 +78,10 @@ final class ClusterLevel {
                     .map(RaftPortMessages.Status::featureLevel)
                     .orElse(level);
             if (supported < FeatureLevel.BASELINE) {
-                throw GroupChanges.illegal("member " + member.http() + " supports feature level " + supported
-                        + " (expected: at least " + FeatureLevel.BASELINE + "; upgrade all members to 2.0.0 first)");
+                throw Fault.MEMBER_OLD.error(
+                        "member " + member.http() + " supports feature level " + supported + " (expected: at least "
+                                + FeatureLevel.BASELINE + "; upgrade all members to 2.0.0 first)",
+                        member.http());
             }
             level = Math.min(level, supported);
         }
@@ -90,7 +92,7 @@ final class ClusterLevel {
     CompletionStage<@Nullable Void> require(int level) {
         return initialize().thenRun(() -> {
             if (committed() < level) {
-                throw Fault.NOT_FINALIZED.error(
+                throw Fault.NOT_FINALIZED.as(
                         ErrorCode.NOT_READY, FeatureLevel.lacking("this change", level, committed()));
             }
         });
@@ -110,12 +112,16 @@ final class ClusterLevel {
             try {
                 int supported = group.status(member.raft()).featureLevel();
                 if (supported != FeatureLevel.SUPPORTED) {
-                    throw GroupChanges.illegal("member " + member.http() + " supports feature level " + supported
-                            + ", and this one " + FeatureLevel.SUPPORTED + " (expected: all members upgraded)");
+                    throw Fault.VERSIONS_DIFFER.error(
+                            "member " + member.http() + " supports feature level " + supported + ", and this one "
+                                    + FeatureLevel.SUPPORTED + " (expected: all members upgraded)",
+                            member.http());
                 }
             } catch (IOException e) {
-                throw GroupChanges.illegal("member " + member.http() + " does not answer: " + e.getMessage()
-                        + " (expected: all members running; start it, or remove it)");
+                throw Fault.MEMBER_DOWN.error(
+                        "member " + member.http() + " does not answer: " + e.getMessage()
+                                + " (expected: all members running; start it, or remove it)",
+                        member.http());
             }
         }
     }

@@ -62,7 +62,7 @@ final class ForwardedChanges implements ClusterChanges {
         try {
             MemberAddress.read(address);
         } catch (IllegalArgumentException e) {
-            throw Fault.MEMBER_ADDRESS.invalid("address: " + e.getMessage());
+            throw Fault.MEMBER_ADDRESS.error("address: " + e.getMessage());
         }
         run(RaftPortMessages.ADD, address);
     }

@@ -1,6 +1,5 @@
 package io.registry.server.raft;
 
-import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.distro.model.NodeId;
 import io.registry.server.core.member.ClusterMember;
@@ -67,7 +66,7 @@ final class GroupChanges {
             return Outcome.refused(e);
         } catch (IOException e) {
             LOG.warn("the members could not be changed: node={} cause={}", node, e.toString());
-            return Outcome.refused(new RegistryException(ErrorCode.ILLEGAL_STATE, String.valueOf(e.getMessage())));
+            return Outcome.refused(Fault.MEMBERS_UNCHANGED.error(String.valueOf(e.getMessage())));
         }
     }
 
@@ -116,7 +115,6 @@ final class GroupChanges {
         }
         if (!busy.compareAndSet(false, true)) {
             throw Fault.MEMBER_BUSY.error(
-                    ErrorCode.ILLEGAL_STATE,
                     "another membership change is in progress (expected: one at a time; try again later)");
         }
         try {
@@ -130,13 +128,10 @@ final class GroupChanges {
         List<ClusterMember> members = new ArrayList<>(leader.members());
         if (members.stream().anyMatch(each -> MemberAddress.same(each.http(), http))) {
             throw Fault.MEMBER_EXISTS.error(
-                    ErrorCode.ILLEGAL_STATE,
-                    "address: " + http + " (expected: not that of a member: " + members + ")",
-                    http);
+                    "address: " + http + " (expected: not that of a member: " + members + ")", http);
         }
         if (members.size() >= MEMBERS_MAX) {
             throw Fault.MEMBERS_FULL.error(
-                    ErrorCode.ILLEGAL_STATE,
                     "members: " + members.size() + " (expected: less than " + MEMBERS_MAX + " before one is added)",
                     MEMBERS_MAX);
         }
@@ -153,7 +148,6 @@ final class GroupChanges {
         int committed = featureLevel.getAsInt();
         if (supported < committed) {
             throw Fault.MEMBER_OLD.error(
-                    ErrorCode.ILLEGAL_STATE,
                     "address: " + node.http() + ", a server of feature level " + supported
                             + " (expected: at least the cluster's, " + committed
                             + "; upgrade it to the version of the others)",
@@ -217,13 +211,11 @@ final class GroupChanges {
             hello = group.hello(raft);
         } catch (RaftPortClient.ForeignNode e) {
             throw Fault.MEMBER_USED.error(
-                    ErrorCode.ILLEGAL_STATE,
                     "address: " + http + ", which belongs to another cluster (expected: a node with a new"
                             + " data directory)",
                     http);
         } catch (IOException e) {
             throw Fault.MEMBER_SILENT.error(
-                    ErrorCode.ILLEGAL_STATE,
                     "address: " + http + ", which does not answer on its Raft port " + raft + ": " + e.getMessage()
                             + " (expected: a node that was started with the secret and the name of the cluster, and waits)",
                     http,
@@ -232,7 +224,6 @@ final class GroupChanges {
         ClusterMember node = hello.self();
         if (!MemberAddress.same(node.http(), http)) {
             throw Fault.MEMBER_ALIAS.error(
-                    ErrorCode.ILLEGAL_STATE,
                     "address: " + http + ", but the node there advertises " + node.http()
                             + " (expected: the address that it advertises)",
                     http,
@@ -240,7 +231,6 @@ final class GroupChanges {
         }
         if (hello.known().left()) {
             throw Fault.MEMBER_USED.error(
-                    ErrorCode.ILLEGAL_STATE,
                     "address: " + http + ", a member that was removed (expected: a node with a new data"
                             + " directory)",
                     http);
@@ -248,13 +238,10 @@ final class GroupChanges {
         if (members.stream().anyMatch(each -> each.id().equals(node.id()))
                 || hello.known().has(node.id())) {
             throw Fault.MEMBER_USED.error(
-                    ErrorCode.ILLEGAL_STATE,
-                    "address: " + http + ", which belongs to a cluster already (expected: a node that waits)",
-                    http);
+                    "address: " + http + ", which belongs to a cluster already (expected: a node that waits)", http);
         }
         if (hello.known().members().isEmpty()) {
             throw Fault.MEMBER_LOST.error(
-                    ErrorCode.ILLEGAL_STATE,
                     "address: " + http + ", which has not found this cluster yet (expected: a node configured with"
                             + " the members' addresses; try again later)",
                     http);
@@ -268,14 +255,13 @@ final class GroupChanges {
                 .filter(each -> MemberAddress.same(each.http(), node)
                         || each.id().value().equals(node))
                 .findFirst()
-                .orElseThrow(() -> Fault.NO_MEMBER.error(
-                        ErrorCode.NOT_FOUND, "member: " + node + " (expected: one of " + members + ")", node));
+                .orElseThrow(
+                        () -> Fault.NO_MEMBER.error("member: " + node + " (expected: one of " + members + ")", node));
         members.remove(member);
         List<NodeId> reachable = reachable(leader, members);
         int majority = members.size() / 2 + 1;
         if (reachable.size() < majority) {
             throw Fault.MAJORITY_NEEDED.error(
-                    ErrorCode.ILLEGAL_STATE,
                     "member: " + member + ", without which " + members.size() + " members are left, of whom "
                             + reachable.size() + " answer (expected: at least " + majority + ", a majority)",
                     members.size(),
@@ -309,9 +295,5 @@ final class GroupChanges {
             }
         }
         return reachable;
-    }
-
-    static RegistryException illegal(String message) {
-        return new RegistryException(ErrorCode.ILLEGAL_STATE, message);
     }
 }

@@ -9,6 +9,7 @@ import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.member.ClusterChanges;
 import io.registry.server.core.member.ClusterMember;
 import io.registry.server.core.member.Membership;
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.persistent.BoundedLog;
 import io.registry.server.core.persistent.CommandCodec;
@@ -619,9 +620,8 @@ public final class RaftLog implements PersistentLog {
         byte[] entry = CommandCodec.encode(command);
         int bytesMax = LogSizes.ENTRY_BYTES_MAX - LogSizes.HEADER_BYTES;
         if (entry.length > bytesMax) {
-            throw new RegistryException(
-                    ErrorCode.OVER_LIMIT,
-                    "bytes of one change: " + entry.length + " (expected: at most " + bytesMax + ")");
+            throw Fault.CHANGE_TOO_LARGE.error(
+                    "bytes of one change: " + entry.length + " (expected: at most " + bytesMax + ")", bytesMax);
         }
         if (membership.left()) {
             throw noLongerMember();
@@ -694,7 +694,7 @@ public final class RaftLog implements PersistentLog {
     }
 
     private static RegistryException noLongerMember() {
-        return new RegistryException(ErrorCode.NOT_READY, "this node is no longer a member of the cluster");
+        return Fault.REMOVED_MEMBER.error("this node is no longer a member of the cluster");
     }
 
     @Override
@@ -893,7 +893,7 @@ public final class RaftLog implements PersistentLog {
         }
 
         private static RegistryException refusal() {
-            return GroupChanges.illegal("this node is standalone (expected: a member of a cluster)");
+            return Fault.STANDALONE.error("this node is standalone (expected: a member of a cluster)");
         }
     }
 }

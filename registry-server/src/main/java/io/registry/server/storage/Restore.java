@@ -2,6 +2,7 @@ package io.registry.server.storage;
 
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.account.Account;
 import io.registry.server.core.model.config.HistoryRules;
 import io.registry.server.core.persistent.AccountCommand;
@@ -216,29 +217,25 @@ public final class Restore {
     }
 
     private static RegistryException unconfirmed(String cause, List<String> effects) {
-        return new RegistryException(
-                ErrorCode.ILLEGAL_STATE,
-                "confirmed: false " + UNCONFIRMED + cause + ", and the restore would: "
-                        + (effects.isEmpty() ? "change nothing" : String.join("; ", effects)));
+        return Fault.NOT_RESTORED.error("confirmed: false " + UNCONFIRMED + cause + ", and the restore would: "
+                + (effects.isEmpty() ? "change nothing" : String.join("; ", effects)));
     }
 
     private static void refuseObstacles(PersistentState present, FirstNames obstacles) {
         if (obstacles.count() == 0) {
             return;
         }
-        throw new RegistryException(
-                ErrorCode.ILLEGAL_STATE,
-                "persistent state: " + present.services().size() + " services, "
-                        + present.namespaces().size() + " namespaces, "
-                        + present.switches().size() + " switches, "
-                        + present.configuration().size() + " configuration entries, "
-                        + ifAny(present.gray().size(), "gray releases")
-                        + ifAny(present.drains().size(), "drains")
-                        + ifAny(present.traffic().size(), "zones and traffic rules")
-                        + ifAny(present.checks().byScope().size(), "health checks")
-                        + ifAny(present.importMarks().size(), "import marks")
-                        + "not all of them from this backup (expected: none, as in a new cluster, or only what the"
-                        + " backup has too). In the way: " + obstacles);
+        throw Fault.NOT_RESTORED.error("persistent state: " + present.services().size() + " services, "
+                + present.namespaces().size() + " namespaces, "
+                + present.switches().size() + " switches, "
+                + present.configuration().size() + " configuration entries, "
+                + ifAny(present.gray().size(), "gray releases")
+                + ifAny(present.drains().size(), "drains")
+                + ifAny(present.traffic().size(), "zones and traffic rules")
+                + ifAny(present.checks().byScope().size(), "health checks")
+                + ifAny(present.importMarks().size(), "import marks")
+                + "not all of them from this backup (expected: none, as in a new cluster, or only what the"
+                + " backup has too). In the way: " + obstacles);
     }
 
     private static String ifAny(int count, String what) {
@@ -353,7 +350,7 @@ public final class Restore {
         }
 
         private RegistryException unfinished(ErrorCode code, @Nullable String why) {
-            return new RegistryException(
+            return Fault.NOT_RESTORED.as(
                     code,
                     "restore unfinished, " + done + " of " + total + " changes made: " + why
                             + " (repeat it with the same file)");

@@ -1,8 +1,8 @@
 package io.registry.server.syntax;
 
-import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.concurrent.ConcurrencyLimit;
+import io.registry.server.core.model.Fault;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -43,7 +43,6 @@ public final class CheckQueue {
     }
 
     static RegistryException busy() {
-        return new RegistryException(
-                ErrorCode.OVER_LIMIT, "texts waiting for a syntax check: too many (expected: fewer, try again later)");
+        return Fault.BUSY.error("texts waiting for a syntax check: too many (expected: fewer, try again later)");
     }
 }

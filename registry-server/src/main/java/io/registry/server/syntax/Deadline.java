@@ -1,7 +1,6 @@
 package io.registry.server.syntax;
 
-import io.registry.api.error.ErrorCode;
-import io.registry.api.error.RegistryException;
+import io.registry.server.core.model.Fault;
 import java.io.IOException;
 import java.io.Reader;
 import java.io.StringReader;
@@ -22,8 +21,7 @@ final class Deadline {
 
     void check() {
         if (nanos.getAsLong() - start > LIMIT.toNanos()) {
-            throw new RegistryException(
-                    ErrorCode.OVER_LIMIT,
+            throw Fault.CHECK_TOO_SLOW.error(
                     "content: not checked within " + LIMIT.toSeconds() + " s (expected: a shorter or simpler text)");
         }
     }

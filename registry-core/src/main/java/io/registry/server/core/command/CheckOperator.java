@@ -47,7 +47,7 @@ public final class CheckOperator {
     public static void checkPath(String path) {
         if (path.chars().anyMatch(c -> Character.isSpaceChar(c) || Character.isISOControl(c))) {
             String shown = UntrustedText.sanitize(path);
-            throw Fault.CHECK_PATH.invalid(
+            throw Fault.CHECK_PATH.error(
                     "path: " + shown + " (expected: no blank or control character; write a blank as %20)", shown);
         }
     }

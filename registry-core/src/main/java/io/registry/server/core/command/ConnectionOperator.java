@@ -21,6 +21,7 @@ import io.registry.server.core.client.InstanceMemory;
 import io.registry.server.core.client.Publication;
 import io.registry.server.core.event.Origin;
 import io.registry.server.core.event.RegistryLoop;
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.push.ConfigListeners;
 import io.registry.server.core.push.FuzzyPattern;
 import io.registry.server.core.push.FuzzyWatch;
@@ -210,9 +211,10 @@ public final class ConnectionOperator {
     public CompletionStage<@Nullable Void> registerBatch(
             Origin origin, ClientId client, ServiceKey service, List<Instance> instances) {
         if (instances.size() > limits.batch()) {
-            throw new RegistryException(
-                    ErrorCode.INVALID_PARAMETER,
-                    "instances: " + instances.size() + " (expected: at most " + limits.batch() + ")");
+            throw Fault.TOO_MANY_ITEMS.error(
+                    "instances: " + instances.size() + " (expected: at most " + limits.batch() + ")",
+                    "instances",
+                    limits.batch());
         }
         return publish(origin, client, service, instances);
     }

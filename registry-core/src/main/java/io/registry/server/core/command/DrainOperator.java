@@ -1,7 +1,6 @@
 package io.registry.server.core.command;
 
 import io.registry.api.check.Names;
-import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.port.DistroClock;
@@ -121,10 +120,10 @@ public final class DrainOperator {
                     .sorted(Comparator.comparing(Drain.Address::ip).thenComparingInt(Drain.Address::port))
                     .toList();
             if (addresses.size() > CLIENT_ADDRESSES_MAX) {
-                throw new RegistryException(
-                        ErrorCode.OVER_LIMIT,
+                throw Fault.TOO_MANY_ADDRESSES.error(
                         "addresses of client " + client + ": " + addresses.size() + " (expected: at most "
-                                + CLIENT_ADDRESSES_MAX + "; drain by ip instead)");
+                                + CLIENT_ADDRESSES_MAX + "; drain by ip instead)",
+                        CLIENT_ADDRESSES_MAX);
             }
             return new Drain(id(), addresses, expiresAtMillis);
         }
@@ -205,24 +204,23 @@ public final class DrainOperator {
         int added = size(drain);
         if (added == 0) {
             throw Fault.NO_CLIENT.error(
-                    ErrorCode.INSTANCE_NOT_FOUND,
                     drain.id() + " publishes nothing (expected: the clientId of a publisher, or an ip)");
         }
         if (added > CLIENT_ADDRESSES_MAX) {
-            throw new RegistryException(
-                    ErrorCode.OVER_LIMIT,
+            throw Fault.TOO_MANY_ADDRESSES.error(
                     "addresses of " + drain.id() + " with those drained before: " + added + " (expected: at most "
-                            + CLIENT_ADDRESSES_MAX + ")");
+                            + CLIENT_ADDRESSES_MAX + ")",
+                    CLIENT_ADDRESSES_MAX);
         }
         int others = list().stream()
                 .filter(each -> !earlier.contains(each))
                 .mapToInt(DrainOperator::size)
                 .sum();
         if (others + added > ADDRESSES_MAX) {
-            throw new RegistryException(
-                    ErrorCode.OVER_LIMIT,
+            throw Fault.TOO_MANY.error(
                     "drained addresses: " + others + " and " + added + " more (expected: at most " + ADDRESSES_MAX
-                            + ")");
+                            + ")",
+                    ADDRESSES_MAX);
         }
         return log.propose(new TrafficCommand.PutDrain(drain))
                 .thenCompose(done -> removeAll(earlier.stream().skip(1).toList()))

@@ -10,6 +10,7 @@ import io.registry.server.core.client.InstanceBytes;
 import io.registry.server.core.client.InstanceMemory;
 import io.registry.server.core.client.MirrorIds;
 import io.registry.server.core.client.Publication;
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.naming.Sickness;
 import io.registry.server.core.service.Holdings;
 import io.registry.server.core.service.ServiceManager;
@@ -103,8 +104,7 @@ final class HeapAdmission {
     /** The message names no other caller, since this one may not be allowed to read that name. */
     private void check(long used, long more, int percent, String blame) {
         if (used + more > bytes(percent)) {
-            throw new RegistryException(
-                    ErrorCode.OVER_LIMIT,
+            throw Fault.MEMORY_FULL.error(
                     figures(used, more) + " (expected: at most " + bytes(percent) + ", a share of the heap)"
                             + (blame.isEmpty()
                                     ? "; all clients together have filled it, and the problem capacity names the"

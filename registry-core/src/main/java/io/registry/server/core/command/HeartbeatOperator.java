@@ -1,7 +1,5 @@
 package io.registry.server.core.command;
 
-import io.registry.api.error.ErrorCode;
-import io.registry.api.error.RegistryException;
 import io.registry.api.model.Instance;
 import io.registry.api.model.PreservedMetadata;
 import io.registry.api.model.ServiceKey;
@@ -17,6 +15,7 @@ import io.registry.server.core.client.Publication;
 import io.registry.server.core.event.Origin;
 import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.member.PeerCommand;
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.persistent.Switches;
 import io.registry.server.core.service.InstanceTimeouts;
 import io.registry.server.core.service.ServiceManager;
@@ -188,9 +187,8 @@ public final class HeartbeatOperator {
             return answer(HeartbeatResult.NOT_FOUND, full == null ? Map.of() : full.metadata());
         }
         if (!full.ephemeral()) {
-            throw new RegistryException(
-                    ErrorCode.INVALID_PARAMETER,
-                    "beat: ephemeral=false (expected: true; persistent instances do not beat)");
+            throw Fault.BAD_PARAMETER.error(
+                    "beat: ephemeral=false (expected: true; persistent instances do not beat)", "beat");
         }
         InstanceBytes bytes = InstanceBytes.of(acceptance.accept(full, service), service);
         ephemeral.createByHeartbeat(client, service, bytes);

@@ -12,6 +12,7 @@ import io.registry.server.core.client.InstanceBytes;
 import io.registry.server.core.event.Origin;
 import io.registry.server.core.event.Origins;
 import io.registry.server.core.member.PeerCommand;
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.naming.InstanceOverride;
 import io.registry.server.core.model.naming.InstancePatch;
 import io.registry.server.core.model.naming.OverrideTarget;
@@ -191,11 +192,11 @@ public final class InstanceOperator {
 
     private static void checkKind(ServiceKey service, @Nullable Boolean ephemeral, InstanceRef instance) {
         if (ephemeral != null && kindsDiffer(ephemeral, instance)) {
-            throw new RegistryException(
-                    ErrorCode.INVALID_PARAMETER,
+            throw Fault.BAD_PARAMETER.error(
                     "Parameter 'ephemeral': " + instance.ephemeral() + ", and the instances of " + service.groupedName()
                             + " are " + (ephemeral ? "ephemeral" : "persistent") + " (expected: " + ephemeral
-                            + ", or nothing)");
+                            + ", or nothing)",
+                    "ephemeral");
         }
     }
 
@@ -211,8 +212,7 @@ public final class InstanceOperator {
     /** The other rules apply only if the heartbeat registers, so that it can renew an instance that predates them. */
     private static void checkBeat(String ip, int port, Instance full) {
         if (!full.ip().equals(ip) || full.port() != port) {
-            throw new RegistryException(
-                    ErrorCode.INVALID_PARAMETER, "beat: " + full.address() + " (expected: " + ip + ":" + port + ")");
+            throw Fault.BAD_PARAMETER.error("beat: " + full.address() + " (expected: " + ip + ":" + port + ")", "beat");
         }
         InstanceAcceptance.checkSettings(full.weight(), full.cluster(), full.metadata());
     }

@@ -115,8 +115,7 @@ public final class NamespaceOperator {
 
     private void checkRoom() {
         if (store.state().namespaces().size() >= NAMESPACES_MAX) {
-            throw Fault.TOO_MANY.error(
-                    ErrorCode.OVER_LIMIT, "namespaces: " + NAMESPACES_MAX + " (expected: fewer)", NAMESPACES_MAX);
+            throw Fault.TOO_MANY.error("namespaces: " + NAMESPACES_MAX + " (expected: fewer)", NAMESPACES_MAX);
         }
     }
 
@@ -149,8 +148,7 @@ public final class NamespaceOperator {
     /** A tool may write back every namespace that it has listed, with or without the description. */
     private static void checkUnchanged(Namespace written) {
         if (!written.equals(DEFAULT) && !written.equals(new Namespace(DEFAULT.id(), DEFAULT.name(), ""))) {
-            throw new RegistryException(
-                    ErrorCode.INVALID_PARAMETER,
+            throw Fault.FIXED_NAMESPACE.error(
                     "namespace " + DEFAULT.id() + " keeps its name and description (expected: another namespace)");
         }
     }
@@ -170,7 +168,7 @@ public final class NamespaceOperator {
      */
     public CompletionStage<@Nullable Void> delete(String id) {
         if (id.equals(ServiceKey.DEFAULT_NAMESPACE)) {
-            throw new RegistryException(
+            throw Fault.FIXED_NAMESPACE.as(
                     ErrorCode.NAMESPACE_IN_USE, "namespace " + id + " is always there (expected: another one)");
         }
         return log.whenCurrent(() -> deleteIfUnused(id));
@@ -195,7 +193,6 @@ public final class NamespaceOperator {
     private static void checkNone(String id, int count, String one, String many, String expected) {
         if (count > 0) {
             throw Fault.NAMESPACE_NOT_EMPTY.error(
-                    ErrorCode.NAMESPACE_IN_USE,
                     "namespace " + id + " has " + count + " " + (count == 1 ? one : many) + " (expected: " + expected
                             + ")",
                     id);
@@ -206,7 +203,7 @@ public final class NamespaceOperator {
         NodeLimits.checkText("namespaceName", namespace.name(), DESCRIPTION_MAX);
         int length = namespace.description().length();
         if (length > DESCRIPTION_MAX) {
-            throw Fault.TOO_LONG.invalid(
+            throw Fault.TOO_LONG.error(
                     "Parameter 'namespaceDesc': " + length + " characters (expected: at most " + DESCRIPTION_MAX + ")",
                     "namespaceDesc",
                     DESCRIPTION_MAX);

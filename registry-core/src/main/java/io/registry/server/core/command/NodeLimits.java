@@ -1,8 +1,6 @@
 package io.registry.server.core.command;
 
 import io.registry.api.check.Names;
-import io.registry.api.error.ErrorCode;
-import io.registry.api.error.RegistryException;
 import io.registry.server.core.client.HolderId;
 import io.registry.server.core.client.Reserve;
 import io.registry.server.core.model.Fault;
@@ -24,7 +22,7 @@ public record NodeLimits(int services, int instances, long instanceBytes, int ba
         Names.checkTexts(given);
         long length = Names.metadataLength(given);
         if (length > metadata) {
-            throw Fault.TOO_LONG.invalid(
+            throw Fault.TOO_LONG.error(
                     "Param 'Metadata' is illegal, the param length should not exceed " + metadata + ". (current: "
                             + length
                             + " characters in all keys and values; the server's setting is registry.limits.metadata)",
@@ -40,11 +38,11 @@ public record NodeLimits(int services, int instances, long instanceBytes, int ba
      */
     public static void checkText(String name, @Nullable String value, int max) {
         if (value != null && value.length() > max) {
-            throw Fault.TOO_LONG.invalid(
+            throw Fault.TOO_LONG.error(
                     name + ": " + value.length() + " characters (expected: at most " + max + ")", name, max);
         }
         if (value != null && !Names.isText(value)) {
-            throw Fault.BAD_TEXT.invalid(name + ": half a surrogate pair (expected: text)");
+            throw Fault.BAD_TEXT.error(name + ": half a surrogate pair (expected: text)");
         }
     }
 
@@ -74,7 +72,7 @@ public record NodeLimits(int services, int instances, long instanceBytes, int ba
     private static void checkReserve(
             Reserve<HolderId> reserve, @Nullable HolderId holder, int used, int more, String full) {
         if (holder == null || !reserve.admits(holder, used, more)) {
-            throw new RegistryException(ErrorCode.OVER_LIMIT, holder == null ? full : full + reserve.blame(holder));
+            throw Fault.LIMIT_REACHED.error(holder == null ? full : full + reserve.blame(holder));
         }
     }
 }

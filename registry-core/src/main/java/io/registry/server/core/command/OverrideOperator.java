@@ -97,7 +97,7 @@ public final class OverrideOperator {
         Names.checkReference(target.ip(), target.port());
         InstanceAcceptance.checkPatch(set);
         if (set.weight() == null && set.enabled() == null && set.metadata() == null) {
-            throw invalid("nothing is set (expected: weight, enabled or metadata)");
+            throw Fault.NOTHING_SET.error("nothing is set (expected: weight, enabled or metadata)");
         }
         long now = clock.wallMillis();
         checkExpiry(expiresAtMillis, now);
@@ -130,8 +130,8 @@ public final class OverrideOperator {
 
     private static void checkExpiry(long millis, long now) {
         if (millis != InstanceOverride.NEVER && (millis <= now || millis > now + TERM_MAX.toMillis())) {
-            throw invalid("end: " + millis + " (expected: after now, " + now + ", and within " + TERM_MAX.toDays()
-                    + " days)");
+            throw Fault.badParameter(
+                    "end", millis, "after now, " + now + ", and within " + TERM_MAX.toDays() + " days");
         }
     }
 
@@ -271,7 +271,7 @@ public final class OverrideOperator {
             long length =
                     Names.metadataLength(stored.merged(metadata, false, now).metadata());
             if (length > limits.metadata()) {
-                throw Fault.TOO_LONG.invalid(
+                throw Fault.TOO_LONG.error(
                         "metadata set for " + place.target() + ", with these: " + length
                                 + " characters (expected: at most " + limits.metadata() + ")",
                         "metadata",
@@ -279,8 +279,7 @@ public final class OverrideOperator {
             }
             long others = reserved.getOrDefault(place, own) - own;
             if (length + others > limits.metadata()) {
-                throw new RegistryException(
-                        ErrorCode.OVER_LIMIT,
+                throw Fault.BUSY.error(
                         "metadata set for " + place.target() + ", with these: " + length + " characters, and " + others
                                 + " more are uncommitted (expected: at most " + limits.metadata()
                                 + " together, try again later)");
@@ -296,21 +295,17 @@ public final class OverrideOperator {
         if (stored == null
                 && state.services().size() >= limits.services()
                 && state.services().size() >= services.holdings().services().ceiling()) {
-            throw new RegistryException(
-                    ErrorCode.OVER_LIMIT,
+            throw Fault.TOO_MANY.error(
                     "services with persistent state: " + state.services().size() + " (expected: fewer than "
-                            + limits.services() + " to add one)");
+                            + limits.services() + " to add one)",
+                    limits.services());
         }
         if (stored != null
                 && stored.overrides().size() >= OVERRIDES_MAX
                 && !stored.overrides().containsKey(target)) {
-            throw new RegistryException(
-                    ErrorCode.OVER_LIMIT,
-                    "overrides of " + service.groupedName() + ": " + OVERRIDES_MAX + " (expected: fewer)");
+            throw Fault.TOO_MANY.error(
+                    "overrides of " + service.groupedName() + ": " + OVERRIDES_MAX + " (expected: fewer)",
+                    OVERRIDES_MAX);
         }
-    }
-
-    private static RegistryException invalid(String text) {
-        return new RegistryException(ErrorCode.INVALID_PARAMETER, text);
     }
 }

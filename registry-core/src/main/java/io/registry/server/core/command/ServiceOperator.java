@@ -7,6 +7,7 @@ import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
 import io.registry.server.core.event.Origin;
 import io.registry.server.core.event.Origins;
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.naming.ClusterConfig;
 import io.registry.server.core.model.naming.HealthCheck;
 import io.registry.server.core.model.naming.Selector;
@@ -163,10 +164,10 @@ public final class ServiceOperator {
         NodeLimits.checkText("healthChecker headers", config.check().headers(), HealthCheck.HEADERS_MAX);
         Map<String, ClusterConfig> described = store.state().service(service).clusters();
         if (described.size() >= CLUSTERS_MAX && !described.containsKey(cluster)) {
-            throw new RegistryException(
-                    ErrorCode.OVER_LIMIT,
+            throw Fault.TOO_MANY.error(
                     "described clusters of " + service.groupedName() + ": " + described.size()
-                            + " (expected: fewer than " + CLUSTERS_MAX + " to add one)");
+                            + " (expected: fewer than " + CLUSTERS_MAX + " to add one)",
+                    CLUSTERS_MAX);
         }
         return log.propose(new NamingCommand.PutCluster(service, view.ephemeral(), cluster, config))
                 .thenAccept(result -> {});

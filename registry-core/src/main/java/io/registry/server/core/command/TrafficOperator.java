@@ -1,7 +1,6 @@
 package io.registry.server.core.command;
 
 import io.registry.api.check.Names;
-import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.api.model.ServiceKey;
 import io.registry.server.codec.UntrustedText;
@@ -128,8 +127,7 @@ public final class TrafficOperator {
 
     private static void checkRoom(String what, int others, int max) {
         if (others >= max) {
-            throw Fault.TOO_MANY.error(
-                    ErrorCode.OVER_LIMIT, what + ": " + others + " (expected: fewer than " + max + " to add one)", max);
+            throw Fault.TOO_MANY.error(what + ": " + others + " (expected: fewer than " + max + " to add one)", max);
         }
     }
 
@@ -147,8 +145,9 @@ public final class TrafficOperator {
     }
 
     private static RegistryException refusal(String parameter, String value, String expected) {
-        return new RegistryException(
-                ErrorCode.INVALID_PARAMETER,
-                "Parameter '" + parameter + "': " + UntrustedText.truncate(value) + " (expected: " + expected + ")");
+        return Fault.BAD_VALUE.error(
+                "Parameter '" + parameter + "': " + UntrustedText.truncate(value) + " (expected: " + expected + ")",
+                parameter,
+                value);
     }
 }

@@ -80,10 +80,8 @@ public final class BulkChange {
                                         configuration,
                                         origin));
                 if (token != null && !token.equals(plan.token())) {
-                    throw Fault.CHANGED_MEANWHILE.error(
-                            ErrorCode.ILLEGAL_STATE,
-                            "token: " + UntrustedText.sanitize(token)
-                                    + " (expected: that of a new preview, since entries have changed); nothing was changed");
+                    throw Fault.CHANGED_MEANWHILE.error("token: " + UntrustedText.sanitize(token)
+                            + " (expected: that of a new preview, since entries have changed); nothing was changed");
                 }
                 if (policy == Policy.ABORT && !plan.keys(true).isEmpty()) {
                     return new Imported(written.size(), plan.keys(true), plan.keys(false), changeSetIds);
@@ -150,7 +148,7 @@ public final class BulkChange {
         return switch (outcome.action()) {
             case DENIED -> Fault.restore(ErrorCode.FORBIDDEN, message, outcome.fault());
             case INVALID -> Fault.restore(ErrorCode.INVALID_PARAMETER, message, outcome.fault());
-            default -> Fault.CHANGED_MEANWHILE.error(ErrorCode.ILLEGAL_STATE, message);
+            default -> Fault.CHANGED_MEANWHILE.error(message);
         };
     }
 

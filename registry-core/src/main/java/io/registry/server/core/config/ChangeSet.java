@@ -28,14 +28,13 @@ public record ChangeSet(List<Item> items, String message) {
 
     public ChangeSet {
         if (items.isEmpty() || items.size() > ENTRIES_MAX) {
-            throw Fault.TOO_MUCH_AT_ONCE.on(
-                    Drafts.invalid("entries", Integer.toString(items.size()), "1 to " + ENTRIES_MAX));
+            throw Fault.TOO_MUCH_AT_ONCE.refusal("entries", items.size(), "1 to " + ENTRIES_MAX);
         }
         Set<ConfigKey> keys = new HashSet<>();
         for (Item item : items) {
             if (!keys.add(item.key())
                     || !item.key().namespace().equals(items.get(0).key().namespace())) {
-                throw Drafts.invalid(
+                throw Fault.badParameter(
                         "entries",
                         UntrustedText.sanitize(item.key().toString()),
                         "each once, and all in one namespace");

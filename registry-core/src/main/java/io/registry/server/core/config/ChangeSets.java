@@ -1,6 +1,5 @@
 package io.registry.server.core.config;
 
-import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.config.ChangeSet.Action;
@@ -130,7 +129,7 @@ public final class ChangeSets {
         }
         if (condition instanceof Precondition.Md5 exact) {
             if (!MD5.matcher(exact.md5()).matches()) {
-                throw Drafts.invalid(
+                throw Fault.badParameter(
                         "expectedMd5",
                         UntrustedText.sanitize(exact.md5()),
                         "32 lower-case hexadecimal digits, or empty for none");
@@ -143,7 +142,7 @@ public final class ChangeSets {
     }
 
     private static RegistryException conflict(String found, String expected) {
-        return Fault.CONFLICT.error(ErrorCode.ILLEGAL_STATE, found + " (expected: " + expected + ")");
+        return Fault.CONFLICT.error(found + " (expected: " + expected + ")");
     }
 
     private static Outcome outcome(ConfigKey key, PersistentState state, @Nullable ConfigEntry after) {
@@ -172,10 +171,8 @@ public final class ChangeSets {
                 .mapToLong(edit -> edit.text().getBytes(StandardCharsets.UTF_8).length)
                 .sum();
         if (steps.size() > 1 && bytes > ChangeSet.BYTES_MAX) {
-            throw Fault.TOO_MUCH_AT_ONCE.on(Drafts.invalid(
-                    "entries",
-                    "texts of " + bytes + " bytes",
-                    "at most " + ChangeSet.BYTES_MAX + " in one change set"));
+            throw Fault.TOO_MUCH_AT_ONCE.refusal(
+                    "entries", "texts of " + bytes + " bytes", "at most " + ChangeSet.BYTES_MAX + " in one change set");
         }
     }
 

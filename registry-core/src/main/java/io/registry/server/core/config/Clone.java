@@ -1,6 +1,5 @@
 package io.registry.server.core.config;
 
-import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.model.Fault;
@@ -34,9 +33,7 @@ public record Clone(
             ConfigKey source = sources.get(clone.id());
             ConfigEntry entry = source == null ? null : all.get(source);
             if (source == null || entry == null) {
-                throw Fault.NO_ENTRY.error(
-                        ErrorCode.NOT_FOUND,
-                        "id: " + clone.id() + " (expected: that of an entry, from a current list)");
+                throw Fault.NO_ENTRY.error("id: " + clone.id() + " (expected: that of an entry, from a current list)");
             }
             chars += entry.content().length();
             if (chars > charsMax) {
@@ -57,7 +54,7 @@ public record Clone(
     }
 
     private static RegistryException refusal(String value, String rule) {
-        return Fault.BAD_VALUE.invalid(
+        return Fault.BAD_VALUE.error(
                 "Parameter 'body': " + UntrustedText.truncate(value) + " (expected: " + rule + ")", "body", value);
     }
 

@@ -1,6 +1,5 @@
 package io.registry.server.core.config;
 
-import io.registry.api.error.ErrorCode;
 import io.registry.server.core.model.Fault;
 import java.time.Duration;
 
@@ -19,7 +18,6 @@ public record ConfigLimits(int textBytes, int entries, History history) {
     void checkRoom(int present, int more) {
         if (more > 0 && present + more > entries) {
             throw Fault.ENTRIES_FULL.error(
-                    ErrorCode.OVER_LIMIT,
                     "configuration entries: " + present + " and " + more + " more (expected: at most " + entries + ")",
                     entries);
         }

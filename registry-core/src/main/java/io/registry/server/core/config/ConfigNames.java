@@ -1,6 +1,5 @@
 package io.registry.server.core.config;
 
-import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.model.Fault;
@@ -27,7 +26,6 @@ public final class ConfigNames {
         ConfigKey key = new ConfigKey(namespace(namespace), group, dataId);
         if (dataId.isEmpty() || group.isEmpty()) {
             throw Fault.REQUIRED.error(
-                    ErrorCode.MISSING_PARAMETER,
                     (dataId.isEmpty() ? "dataId" : "group") + ": missing (expected: the name of an entry)",
                     dataId.isEmpty() ? "dataId" : "group");
         }
@@ -64,6 +62,6 @@ public final class ConfigNames {
     }
 
     private static RegistryException illegal(Fault kind, String name, String why) {
-        return kind.invalid("Param '" + name + "' is illegal, " + why);
+        return kind.error("Param '" + name + "' is illegal, " + why);
     }
 }

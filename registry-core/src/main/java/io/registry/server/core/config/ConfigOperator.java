@@ -270,7 +270,7 @@ public final class ConfigOperator {
                         key, Drafts.description(description), Drafts.tags(tags), history.context(origin, message)))
                 .thenAccept(result -> {
                     if (result == CommandResult.ABSENT) {
-                        throw Fault.NO_ENTRY.error(ErrorCode.NOT_FOUND, key + ": absent (expected: an existing entry)");
+                        throw Fault.NO_ENTRY.error(key + ": absent (expected: an existing entry)");
                     }
                 });
     }
@@ -294,7 +294,7 @@ public final class ConfigOperator {
                 .toList();
         return imported.create(key, edit, past, history.context(origin)).thenAccept(result -> {
             if (result == CommandResult.CONFLICT) {
-                throw Fault.CONFLICT.error(ErrorCode.ILLEGAL_STATE, key + ": exists (expected: a new entry)");
+                throw Fault.CONFLICT.error(key + ": exists (expected: a new entry)");
             }
         });
     }

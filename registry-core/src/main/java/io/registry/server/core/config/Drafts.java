@@ -2,7 +2,6 @@ package io.registry.server.core.config;
 
 import com.google.common.hash.Hashing;
 import io.registry.api.check.Names;
-import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.model.Fault;
@@ -42,11 +41,11 @@ record Drafts(PersistentStore store, int textBytesMax) {
     ConfigEdit edit(Draft draft, String defaultApplication) {
         String text = draft.text();
         if (text == null || text.isBlank()) {
-            throw Fault.EMPTY_TEXT.on(invalid(
-                    "content is blank ", text != null && text.length() > ADDITION_MAX ? "..." : text, "some text"));
+            throw Fault.EMPTY_TEXT.refusal(
+                    "content is blank ", text != null && text.length() > ADDITION_MAX ? "..." : text, "some text");
         }
         if (!Names.isText(text)) {
-            throw Fault.BAD_TEXT.on(invalid("content", "half a surrogate pair", "text"));
+            throw Fault.BAD_TEXT.refusal("content", "half a surrogate pair", "text");
         }
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         checkSize(bytes);
@@ -72,17 +71,16 @@ record Drafts(PersistentStore store, int textBytesMax) {
 
     private void checkSize(byte[] text) {
         if (text.length > textBytesMax) {
-            throw Fault.TEXT_TOO_LARGE.on(
-                    invalid("content", text.length + " bytes", "at most " + textBytesMax), text.length, textBytesMax);
+            throw Fault.TEXT_TOO_LARGE.refusal(
+                    "content", text.length + " bytes", "at most " + textBytesMax, text.length, textBytesMax);
         }
         // An escape has at most six bytes.
         long json = 6L * text.length > JSON_BYTES_MAX ? jsonBytes(text) : 0;
         if (json > JSON_BYTES_MAX) {
-            throw Fault.TEXT_TOO_LARGE.on(
-                    invalid(
-                            "content",
-                            json + " bytes as a JSON string",
-                            "at most " + JSON_BYTES_MAX + ", which gRPC clients can receive"),
+            throw Fault.TEXT_TOO_LARGE.refusal(
+                    "content",
+                    json + " bytes as a JSON string",
+                    "at most " + JSON_BYTES_MAX + ", which gRPC clients can receive",
                     json,
                     JSON_BYTES_MAX);
         }
@@ -104,7 +102,7 @@ record Drafts(PersistentStore store, int textBytesMax) {
         if (!bounded("encryptedDataKey", key, ADDITION_MAX).chars().allMatch(c -> c >= ' ' && c <= '~')
                 && store.state().configuration().values().stream()
                         .noneMatch(entry -> entry.encryptedDataKey().equals(key))) {
-            throw invalid("encryptedDataKey", "other characters", "printable ASCII, as in Base64");
+            throw Fault.badParameter("encryptedDataKey", "other characters", "printable ASCII, as in Base64");
         }
         return key;
     }
@@ -120,8 +118,8 @@ record Drafts(PersistentStore store, int textBytesMax) {
     static List<String> splitTags(String list) {
         String[] sent = list.split(",", SENT_TAGS_MAX + 1);
         if (sent.length > SENT_TAGS_MAX) {
-            throw Fault.TOO_MANY_TAGS.on(
-                    invalid("config_tags", "more than " + SENT_TAGS_MAX + " tags", "at most " + TAGS_MAX), TAGS_MAX);
+            throw Fault.TOO_MANY_TAGS.refusal(
+                    "config_tags", "more than " + SENT_TAGS_MAX + " tags", "at most " + TAGS_MAX, TAGS_MAX);
         }
         return Arrays.stream(sent)
                 .map(String::strip)
@@ -136,12 +134,12 @@ record Drafts(PersistentStore store, int textBytesMax) {
         }
         List<String> distinct = tags.stream().distinct().toList();
         if (distinct.size() > TAGS_MAX) {
-            throw Fault.TOO_MANY_TAGS.on(
-                    invalid("config_tags", distinct.size() + " tags", "at most " + TAGS_MAX), TAGS_MAX);
+            throw Fault.TOO_MANY_TAGS.refusal(
+                    "config_tags", distinct.size() + " tags", "at most " + TAGS_MAX, TAGS_MAX);
         }
         for (String tag : distinct) {
             if (bounded("config_tags", tag, TAG_MAX).isBlank() || tag.contains(",")) {
-                throw invalid(
+                throw Fault.badParameter(
                         "config_tags",
                         "'" + UntrustedText.sanitize(tag) + "'",
                         "a tag that is not blank and has no comma");
@@ -152,13 +150,13 @@ record Drafts(PersistentStore store, int textBytesMax) {
 
     private static String bounded(String name, String value, int max) {
         if (value.length() > max) {
-            throw Fault.TOO_LONG.on(invalid(name, value.length() + " characters", "at most " + max), name, max);
+            throw Fault.TOO_LONG.refusal(name, value.length() + " characters", "at most " + max, name, max);
         }
         return value;
     }
 
     static RegistryException invalid(String name, @Nullable String value, String rule) {
-        return new RegistryException(ErrorCode.INVALID_PARAMETER, name + ": " + value + " (expected: " + rule + ")");
+        return Fault.badParameter(name, value, rule);
     }
 
     @SuppressWarnings("deprecation") // The protocol prescribes MD5.

@@ -1,5 +1,6 @@
 package io.registry.server.core.config;
 
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
 import java.nio.charset.StandardCharsets;
@@ -108,18 +109,19 @@ public final class Encryption {
                 before != null && text.equals(decrypt(key, before)) ? before.encryptedDataKey() : aes.newDataKey();
         String encrypted = aes.encrypt(dataKey, text);
         if (encrypted.length() > textBytesMax) {
-            throw Drafts.invalid("content", encrypted.length() + " bytes once encrypted", "at most " + textBytesMax);
+            throw Fault.badParameter(
+                    "content", encrypted.length() + " bytes once encrypted", "at most " + textBytesMax);
         }
         return draft.withText(encrypted, dataKey);
     }
 
     private static void checkDecrypts(TextCipher cipher, String text, String dataKey) {
         if (!cipher.isDataKey(dataKey)) {
-            throw Drafts.invalid(
+            throw Fault.badParameter(
                     "encryptedDataKey", "malformed", "the Base64 of 32, 48 or 64 hexadecimal digits, or none");
         }
         if (cipher.decrypt(dataKey, text) == null) {
-            throw Drafts.invalid(
+            throw Fault.badParameter(
                     "content",
                     "not encrypted with this encryptedDataKey",
                     "its ciphertext, or plain text without a key");
@@ -141,7 +143,7 @@ public final class Encryption {
         }
         String plain = hasKey ? decrypt(source, entry) : entry.text();
         if (plain == null || algorithm(target) != null && !covers(target)) {
-            throw Drafts.invalid(
+            throw Fault.badParameter(
                     "copy of " + source.dataId(),
                     target.dataId(),
                     "a name with the same encryption; only cipher-aes- is converted, with registry.config.cipher-aes=true");

@@ -1,6 +1,5 @@
 package io.registry.server.core.config;
 
-import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.core.event.Origin;
 import io.registry.server.core.model.Fault;
@@ -107,11 +106,10 @@ public final class GrayOperator {
                     if (result == CommandResult.CONFLICT
                             && (condition instanceof Precondition.Any
                                     || store.state().gray().of(key).isFullFor(name))) {
-                        RegistryException refusal = Fault.RELEASES_FULL.on(
-                                Drafts.invalid(
-                                        "gray releases of " + key,
-                                        name + " would be one more",
-                                        "at most " + GrayReleases.MAX + "; stop or promote one"),
+                        RegistryException refusal = Fault.RELEASES_FULL.refusal(
+                                "gray releases of " + key,
+                                name + " would be one more",
+                                "at most " + GrayReleases.MAX + "; stop or promote one",
                                 GrayReleases.MAX);
                         refusal.initCause(new TooManyReleases());
                         throw refusal;
@@ -140,7 +138,7 @@ public final class GrayOperator {
         // Clients send the plain type when their caller has named none, so it contradicts no other.
         String type = asked == null || asked.equals(ConfigEdit.PLAIN_TEXT) ? plain.type() : asked;
         if (!type.equals(plain.type()) && !plain.type().equals(ConfigEdit.PLAIN_TEXT)) {
-            throw Drafts.invalid("type", asked, plain.type() + ", since a gray release has the type of its entry");
+            throw Fault.badParameter("type", asked, plain.type() + ", since a gray release has the type of its entry");
         }
         return checks.checked(texts.key(), draft.withType(type), before, "");
     }
@@ -236,7 +234,6 @@ public final class GrayOperator {
     private static Precondition.Exact unedited(PersistentState state, ConfigKey key, GrayRelease release) {
         if (replacesEdit(state, key, release)) {
             throw Fault.EDITED_SINCE_RELEASE.error(
-                    ErrorCode.ILLEGAL_STATE,
                     key + ": edited after the release began, so nothing was promoted (expected: casMd5 with the MD5 of"
                             + " the base text, once the text of the release includes that edit)");
         }
@@ -245,8 +242,7 @@ public final class GrayOperator {
 
     private static void checkDone(CommandResult result, ConfigKey key, String name) {
         if (result == CommandResult.ABSENT) {
-            throw Fault.NO_RELEASE.error(
-                    ErrorCode.NOT_FOUND, "grayName: " + name + " (expected: a gray release of " + key + ")", name);
+            throw Fault.NO_RELEASE.error("grayName: " + name + " (expected: a gray release of " + key + ")", name);
         }
         WriteChecks.checkNoConflict(result);
     }

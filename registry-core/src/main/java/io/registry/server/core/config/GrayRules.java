@@ -151,6 +151,6 @@ public final class GrayRules {
     }
 
     private static RegistryException invalid(String parameter, String value, String expected) {
-        return Drafts.invalid(parameter, UntrustedText.sanitize(value, SHOWN_MAX), expected);
+        return Fault.badParameter(parameter, UntrustedText.sanitize(value, SHOWN_MAX), expected);
     }
 }

@@ -1,6 +1,5 @@
 package io.registry.server.core.config;
 
-import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.event.Origin;
@@ -146,7 +145,6 @@ public final class HistoryOperator {
         ChangeSetMark first = changes.isEmpty() ? null : changes.get(0).changeSet();
         if (own.isEmpty() && first == null) {
             throw Fault.NO_VERSION.error(
-                    ErrorCode.NOT_FOUND,
                     "id: " + id + " (expected: that of a change set in the history of the namespace " + name + ")");
         }
         // In a history of 2.0.0, the second write of a rollback stands for the first.
@@ -161,7 +159,7 @@ public final class HistoryOperator {
             throw absent(key, versionId);
         }
         if (version.gray() != null) {
-            throw Drafts.invalid(
+            throw Fault.badParameter(
                     "version",
                     versionId + " of the gray release " + version.grayName(),
                     "one of the base text; only a promotion gives a gray text to everybody");
@@ -170,8 +168,7 @@ public final class HistoryOperator {
     }
 
     private static RegistryException absent(ConfigKey key, long versionId) {
-        return Fault.NO_VERSION.error(
-                ErrorCode.NOT_FOUND, "version: " + versionId + " (expected: one in the history of " + key + ")");
+        return Fault.NO_VERSION.error("version: " + versionId + " (expected: one in the history of " + key + ")");
     }
 
     /** Returns the step that replaces an entry with a version. Without one, that deletes it. */
@@ -206,7 +203,6 @@ public final class HistoryOperator {
                     .toList();
             if (!releases.isEmpty()) {
                 throw Fault.RELEASES_IN_THE_WAY.error(
-                        ErrorCode.ILLEGAL_STATE,
                         "gray releases of " + key + ": " + String.join(", ", releases)
                                 + " (expected: none, since their texts would outlast the purge; stop or promote them first)",
                         String.join(", ", releases));
@@ -254,16 +250,12 @@ public final class HistoryOperator {
             PersistentState state = store.state();
             Rewind plan = Rewind.plan(state, namespace, atMillis, context.atMillis(), context.rules());
             if (token != null && !token.equals(plan.token())) {
-                throw Fault.NAMESPACE_CHANGED.error(
-                        ErrorCode.ILLEGAL_STATE,
-                        "token: " + UntrustedText.sanitize(token)
-                                + " (expected: that of a new preview, since the namespace has changed)");
+                throw Fault.NAMESPACE_CHANGED.error("token: " + UntrustedText.sanitize(token)
+                        + " (expected: that of a new preview, since the namespace has changed)");
             }
             if (!plan.isComplete() && !evenIfIncomplete) {
-                throw Fault.HISTORY_INCOMPLETE.error(
-                        ErrorCode.ILLEGAL_STATE,
-                        "history of namespace " + plan.namespace() + ": incomplete at " + atMillis
-                                + " (expected: a later time, or evenIfIncomplete=true)");
+                throw Fault.HISTORY_INCOMPLETE.error("history of namespace " + plan.namespace() + ": incomplete at "
+                        + atMillis + " (expected: a later time, or evenIfIncomplete=true)");
             }
             limits.checkRoom(state.textCount(), count(plan, Rewind.Action.RESTORE) - count(plan, Rewind.Action.DELETE));
             return plan;
@@ -287,10 +279,8 @@ public final class HistoryOperator {
                     return CompletableFuture.completedFuture(new Rewound(plan, id));
                 }
                 if (attempts == 1) {
-                    throw Fault.NAMESPACE_CHANGED.error(
-                            ErrorCode.ILLEGAL_STATE,
-                            "namespace " + plan.namespace()
-                                    + ": changed by other writes (expected: a pause in them; nothing was taken back)");
+                    throw Fault.NAMESPACE_CHANGED.error("namespace " + plan.namespace()
+                            + ": changed by other writes (expected: a pause in them; nothing was taken back)");
                 }
                 return rewind(contexts, attempts - 1, planner);
             });

@@ -1,6 +1,5 @@
 package io.registry.server.core.config;
 
-import io.registry.api.error.ErrorCode;
 import io.registry.server.core.config.ChangeSet.Item;
 import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.Fault.Note;
@@ -56,17 +55,14 @@ public record Rollbacks(PersistentStore store, ConfigOperator configuration) {
     public ChangeSet undo(String id, List<ConfigVersion> changes, String message) {
         int entries = Objects.requireNonNull(changes.get(0).changeSet()).entries();
         if (entries > ChangeSet.ENTRIES_MAX) {
-            throw Fault.TOO_MUCH_AT_ONCE.invalid(
-                    "id: " + id + ", a rewind of " + entries + " entries (expected: at most "
-                            + ChangeSet.ENTRIES_MAX + " for an undo; rewind to "
-                            + Instant.ofEpochMilli(changes.get(0).atMillis() - 1) + " instead, which is atMillis="
-                            + (changes.get(0).atMillis() - 1) + ")");
+            throw Fault.TOO_MUCH_AT_ONCE.error("id: " + id + ", a rewind of " + entries + " entries (expected: at most "
+                    + ChangeSet.ENTRIES_MAX + " for an undo; rewind to "
+                    + Instant.ofEpochMilli(changes.get(0).atMillis() - 1) + " instead, which is atMillis="
+                    + (changes.get(0).atMillis() - 1) + ")");
         }
         if (changes.size() < entries) {
-            throw Fault.NO_VERSION.error(
-                    ErrorCode.ILLEGAL_STATE,
-                    "change set " + id + ": the history has only " + changes.size() + " of its " + entries
-                            + " versions (expected: all; roll the entries back one by one)");
+            throw Fault.SET_INCOMPLETE.error("change set " + id + ": the history has only " + changes.size()
+                    + " of its " + entries + " versions (expected: all; roll the entries back one by one)");
         }
         List<Item> items = new ArrayList<>();
         List<ConfigKey> changed = new ArrayList<>();
@@ -82,7 +78,6 @@ public record Rollbacks(PersistentStore store, ConfigOperator configuration) {
         }
         if (!changed.isEmpty()) {
             throw Fault.CHANGED_SINCE_SET.error(
-                    ErrorCode.ILLEGAL_STATE,
                     names(changed) + ": changed since the change set " + id
                             + " (expected: the later changes undone first); nothing was changed",
                     names(changed));

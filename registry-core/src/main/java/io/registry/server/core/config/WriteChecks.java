@@ -112,7 +112,7 @@ public final class WriteChecks {
     ConfigEdit checked(ConfigKey key, Draft draft, @Nullable ConfigEntry before, String defaultApplication) {
         ConfigNames.key(key.namespace(), key.group(), key.dataId());
         if (before == null && ConfigNames.isDots(key)) {
-            throw Fault.DOTS_AS_NAME.invalid(
+            throw Fault.DOTS_AS_NAME.error(
                     "group/dataId: " + key.group() + "/" + key.dataId() + " (expected: names other than . and ..)");
         }
         ConfigEdit edit = drafts.edit(encryption.encrypt(key, draft, before), defaultApplication);
@@ -139,7 +139,7 @@ public final class WriteChecks {
 
     static void checkNoConflict(CommandResult result) {
         if (result == CommandResult.CONFLICT) {
-            throw Fault.CONFLICT.error(ErrorCode.ILLEGAL_STATE, CAS_FAILED);
+            throw Fault.CONFLICT.error(CAS_FAILED);
         }
     }
 }

@@ -1,6 +1,5 @@
 package io.registry.server.core.member;
 
-import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.DistroProtocol;
@@ -13,6 +12,7 @@ import io.registry.distro.model.NodeId;
 import io.registry.distro.model.Version;
 import io.registry.server.core.client.ClientData;
 import io.registry.server.core.client.Publication;
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.service.ServiceManager;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -112,8 +112,7 @@ public record ServiceRecords(BucketSums sums, int count, int orphans, boolean hi
             }
         }
         if (entries.size() > ENTRIES_MAX) {
-            throw new RegistryException(
-                    ErrorCode.OVER_LIMIT,
+            throw Fault.LIST_TOO_LONG.error(
                     "records of " + wanted + ": " + entries.size() + " (expected: at most " + ENTRIES_MAX + ")");
         }
         entries.sort(Comparator.comparing(Entry::client));

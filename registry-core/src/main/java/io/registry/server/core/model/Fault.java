@@ -1,5 +1,6 @@
 package io.registry.server.core.model;
 
+import com.google.common.collect.Maps;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.codec.UntrustedText;
@@ -7,25 +8,31 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The kinds of errors, for which the console has sentences in each language. A message cannot serve there: it is English,
  * and often what Nacos's clients match. An error without a kind has its {@link ErrorCode} for one.
  *
+ * <p>A kind declares its code, which is {@code INVALID_PARAMETER} unless it names another, or its {@link Conflict}. The
+ * status in each protocol follows from these.
+ *
  * <p>A <i>fault</i> is a kind with its values, as one text that fits into a header, a body or a message between members:
  * {@code user-exists?name=rita}. Further faults, such as that of a cause, follow after blanks.
  */
 public enum Fault {
     // Access
-    LOGIN_NEEDED,
-    LACKS_PERMISSION("action", "resource"),
-    NOT_ALLOWED,
-    TOKEN_NOT_ENOUGH,
-    UNKNOWN_HOST,
-    WRONG_LOGIN,
-    TOO_MANY_LOGINS("seconds"),
-    SOURCE_DOWN("source"),
+    LOGIN_NEEDED(ErrorCode.FORBIDDEN),
+    LACKS_PERMISSION(ErrorCode.FORBIDDEN, "action", "resource"),
+    NOT_ALLOWED(ErrorCode.FORBIDDEN),
+    TOKEN_NOT_ENOUGH(ErrorCode.FORBIDDEN),
+    UNKNOWN_HOST(ErrorCode.FORBIDDEN),
+    WRONG_LOGIN(ErrorCode.FORBIDDEN),
+    TOO_MANY_LOGINS(ErrorCode.OVER_LIMIT, "seconds"),
+    SOURCE_DOWN(ErrorCode.NOT_READY, "source"),
+    SOURCE_OFF(ErrorCode.ILLEGAL_STATE, "source"),
 
     // Accounts
     ACCOUNT_NAME,
@@ -49,30 +56,42 @@ public enum Fault {
     DOTS_AS_NAME,
 
     // The cluster
-    NOT_WRITTEN,
-    MAYBE_WRITTEN,
-    MEMBER_BUSY,
-    CALLER_BUSY,
-    SCANS_BUSY,
+    NOT_WRITTEN(ErrorCode.NO_LEADER),
+    MAYBE_WRITTEN(ErrorCode.NO_LEADER),
+    MEMBER_BUSY(Conflict.CLUSTER),
+    CALLER_BUSY(ErrorCode.OVER_LIMIT),
+    SCANS_BUSY(ErrorCode.OVER_LIMIT),
     MEMBER_ADDRESS,
-    MEMBER_EXISTS("address"),
-    MEMBERS_FULL("max"),
-    MEMBER_OLD("address"),
-    MEMBER_USED("address"),
-    MEMBER_SILENT("address", "raft"),
-    MEMBER_ALIAS("address", "advertised"),
-    MEMBER_LOST("address"),
-    NO_MEMBER("address"),
-    MAJORITY_NEEDED("left", "answering", "needed"),
+    MEMBER_EXISTS(Conflict.CLUSTER, "address"),
+    MEMBERS_FULL(Conflict.CLUSTER, "max"),
+    MEMBER_OLD(Conflict.CLUSTER, "address"),
+    MEMBER_USED(Conflict.CLUSTER, "address"),
+    MEMBER_SILENT(Conflict.CLUSTER, "address", "raft"),
+    MEMBER_ALIAS(Conflict.CLUSTER, "address", "advertised"),
+    MEMBER_LOST(Conflict.CLUSTER, "address"),
+    NO_MEMBER(ErrorCode.NOT_FOUND, "address"),
+    MAJORITY_NEEDED(Conflict.CLUSTER, "left", "answering", "needed"),
+    MEMBER_DOWN(Conflict.CLUSTER, "address"),
+    MEMBERS_UNCHANGED(Conflict.CLUSTER),
+    VERSIONS_DIFFER(Conflict.CLUSTER, "address"),
+    STANDALONE(Conflict.CLUSTER),
+    NOT_RESTORED(Conflict.CLUSTER),
 
     // Values
-    CONFLICT,
+    CONFLICT(Conflict.ENTRIES),
     BAD_VALUE("parameter", "value"),
-    REQUIRED("parameter"),
+    BAD_PARAMETER("parameter"),
+    REQUIRED(ErrorCode.MISSING_PARAMETER, "parameter"),
     TOO_LONG("parameter", "max"),
     WHOLE_NUMBER("parameter"),
     OUT_OF_RANGE("parameter", "min", "max"),
-    TOO_MANY("max"),
+    TOO_MANY(ErrorCode.OVER_LIMIT, "max"),
+    TOO_MANY_ITEMS("parameter", "max"),
+    LIMIT_REACHED(ErrorCode.OVER_LIMIT),
+    MEMORY_FULL(ErrorCode.OVER_LIMIT),
+    BUSY(ErrorCode.OVER_LIMIT),
+    LIST_TOO_LONG(ErrorCode.OVER_LIMIT),
+    CHANGE_TOO_LARGE(ErrorCode.OVER_LIMIT, "max"),
 
     // Names, which the forms check too
     NAMESPACE_ID,
@@ -90,20 +109,23 @@ public enum Fault {
     NETWORK("value"),
     NETWORK_TAKEN("network", "zone"),
     EPHEMERAL_INSTANCE,
-    NO_CLIENT,
+    NO_CLIENT(ErrorCode.NOT_FOUND),
+    NOTHING_SET,
+    TOO_MANY_ADDRESSES(ErrorCode.OVER_LIMIT, "max"),
+    FIXED_NAMESPACE,
     CHECK_PATH("value"),
     CHECK_HEADER_FORM("number"),
     CHECK_HEADER_NAME("name", "allowed"),
-    NAMESPACE_NOT_EMPTY("id"),
+    NAMESPACE_NOT_EMPTY(ErrorCode.NAMESPACE_IN_USE, "id"),
     USELESS_PERMISSION("resource"),
     TOKEN_TOO_LONG("days"),
-    NO_TOKEN,
+    NO_TOKEN(ErrorCode.NOT_FOUND),
     TOKENS_REMAIN("tokens"),
     SIMILAR_USERS("users"),
     JWTS_MAY_REMAIN,
-    KEYS_FIXED,
-    NOT_FINALIZED,
-    REMOVED_MEMBER,
+    KEYS_FIXED(ErrorCode.ILLEGAL_STATE),
+    NOT_FINALIZED(Conflict.CLUSTER),
+    REMOVED_MEMBER(ErrorCode.NOT_READY),
 
     // Entries
     AT_ENTRY("entry"),
@@ -111,21 +133,23 @@ public enum Fault {
     TEXT_TOO_LARGE("bytes", "max"),
     TOO_MANY_TAGS("max"),
     MALFORMED("line", "column"),
-    NO_ENTRY,
-    NO_VERSION,
-    ENTRIES_FULL("max"),
+    NO_ENTRY(ErrorCode.NOT_FOUND),
+    NO_VERSION(ErrorCode.NOT_FOUND),
+    ENTRIES_FULL(ErrorCode.OVER_LIMIT, "max"),
     TOO_MUCH_AT_ONCE,
     STOPPED("done", "total"),
-    NO_RELEASE("name"),
+    NO_RELEASE(ErrorCode.NOT_FOUND, "name"),
     RELEASES_FULL("max"),
-    EDITED_SINCE_RELEASE,
-    RELEASES_IN_THE_WAY("names"),
+    EDITED_SINCE_RELEASE(Conflict.ENTRIES),
+    RELEASES_IN_THE_WAY(Conflict.ENTRIES, "names"),
     GRAY_ADDRESSES("value"),
     GRAY_LABELS("value"),
     GRAY_NAME_RESERVED,
-    NAMESPACE_CHANGED,
-    HISTORY_INCOMPLETE,
-    CHANGED_SINCE_SET("entries"),
+    NO_GRAY_RULE(ErrorCode.MISSING_PARAMETER),
+    NAMESPACE_CHANGED(Conflict.ENTRIES),
+    HISTORY_INCOMPLETE(Conflict.ENTRIES),
+    SET_INCOMPLETE(Conflict.ENTRIES),
+    CHANGED_SINCE_SET(Conflict.ENTRIES, "entries"),
 
     // Warnings of a rollback
     NOT_HEALED("entries"),
@@ -165,21 +189,48 @@ public enum Fault {
     FALSE_SPACE("code"),
     LOOKALIKE("character", "code"),
     BAD_TEXT,
-    SLOW_DISK,
+    CHECK_TOO_SLOW(ErrorCode.OVER_LIMIT),
+    SLOW_DISK(ErrorCode.NO_LEADER),
 
     // Messages that the server gives to versions
     FIRST_WRITE,
     SECOND_WRITE,
     UNDO_OF("id"),
-    CHANGED_MEANWHILE;
+    CHANGED_MEANWHILE(Conflict.ENTRIES);
 
     /** Proxies allow a few kilobytes for all headers, and a character may take nine bytes. */
     private static final int VALUE_MAX = 160;
+
+    private static final Map<String, Fault> BY_KIND = Maps.uniqueIndex(List.of(values()), Fault::kind);
+
+    /** Whose present state forbids a change. A conflict has the code {@code ILLEGAL_STATE} and the HTTP status 409. */
+    public enum Conflict {
+        NONE,
+        ENTRIES,
+        CLUSTER
+    }
+
+    private final ErrorCode code;
+    private final Conflict conflict;
 
     @SuppressWarnings("ImmutableEnumChecker") // The list is unmodifiable.
     private final List<String> names;
 
     Fault(String... names) {
+        this(ErrorCode.INVALID_PARAMETER, names);
+    }
+
+    Fault(ErrorCode code, String... names) {
+        this(code, Conflict.NONE, names);
+    }
+
+    Fault(Conflict conflict, String... names) {
+        this(ErrorCode.ILLEGAL_STATE, conflict, names);
+    }
+
+    Fault(ErrorCode code, Conflict conflict, String[] names) {
+        this.code = code;
+        this.conflict = conflict;
         this.names = List.of(names);
     }
 
@@ -200,6 +251,25 @@ public enum Fault {
         return fault.toString();
     }
 
+    public RegistryException error(String message, Object... values) {
+        return as(code, message, values);
+    }
+
+    /** Returns an error whose message names what is wrong, its value and the rule. */
+    public RegistryException refusal(String what, @Nullable Object found, String expected, Object... values) {
+        return error(what + ": " + found + " (expected: " + expected + ")", values);
+    }
+
+    /** The same for a rule that has no kind of its own, and that the console's forms do not let users break. */
+    public static RegistryException badParameter(String parameter, @Nullable Object found, String expected) {
+        return BAD_PARAMETER.refusal(parameter, found, expected, parameter);
+    }
+
+    /** Returns an error with another code than the kind's, for a call whose callers rely on that. */
+    public RegistryException as(ErrorCode other, String message, Object... values) {
+        return restore(other, message, with(values));
+    }
+
     public RegistryException error(ErrorCode code, String message, Object... values) {
         return restore(code, message, with(values));
     }
@@ -211,7 +281,7 @@ public enum Fault {
 
     /** Gives this kind to an error that a shared method has worded. */
     public RegistryException on(RegistryException error, Object... values) {
-        return error(error.code(), error.getMessage(), values);
+        return as(error.code(), error.getMessage(), values);
     }
 
     /** Returns an error that says what another one has interrupted, and has its code. */
@@ -231,6 +301,16 @@ public enum Fault {
 
     public static String of(RegistryException error) {
         return error instanceof Explained explained ? explained.fault : kind(error.code());
+    }
+
+    /** Looks at the causes too. A member of a later version may name an unknown kind. */
+    public static Conflict conflictOf(RegistryException error) {
+        return Stream.of(of(error).split(" "))
+                .map(fault -> BY_KIND.get(fault.split("\\?", 2)[0]))
+                .filter(kind -> kind != null && kind.code == error.code())
+                .findFirst()
+                .map(kind -> kind.conflict)
+                .orElse(Conflict.NONE);
     }
 
     /** Returns how the console names a constant of this class or of {@link ErrorCode}. */

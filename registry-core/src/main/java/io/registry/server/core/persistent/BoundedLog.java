@@ -3,6 +3,7 @@ package io.registry.server.core.persistent;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.api.model.ServiceKey;
+import io.registry.server.core.model.Fault;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -131,10 +132,8 @@ public final class BoundedLog extends ForwardingLog {
         long present = store.bytes() + pending;
         long growth = effect.growth();
         if (growth > 0 && present + growth > ceiling) {
-            throw new RegistryException(
-                    ErrorCode.OVER_LIMIT,
-                    "bytes of persistent state: " + present + " and " + growth + " more (expected: at most " + ceiling
-                            + ", a share of the heap" + room.text + ")");
+            throw Fault.MEMORY_FULL.error("bytes of persistent state: " + present + " and " + growth
+                    + " more (expected: at most " + ceiling + ", a share of the heap" + room.text + ")");
         }
     }
 

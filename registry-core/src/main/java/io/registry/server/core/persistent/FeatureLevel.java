@@ -1,6 +1,5 @@
 package io.registry.server.core.persistent;
 
-import io.registry.api.error.ErrorCode;
 import io.registry.server.core.model.Fault;
 
 /**
@@ -42,7 +41,7 @@ public final class FeatureLevel {
      */
     public static void require(PersistentState state, int needed, String what) {
         if (!allows(state, needed)) {
-            throw Fault.NOT_FINALIZED.error(ErrorCode.ILLEGAL_STATE, lacking(what, needed, of(state)));
+            throw Fault.NOT_FINALIZED.error(lacking(what, needed, of(state)));
         }
     }
 

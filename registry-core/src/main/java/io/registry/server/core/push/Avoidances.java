@@ -1,10 +1,9 @@
 package io.registry.server.core.push;
 
-import io.registry.api.error.ErrorCode;
-import io.registry.api.error.RegistryException;
 import io.registry.api.model.ServiceKey;
 import io.registry.api.select.Avoided;
 import io.registry.distro.model.ClientId;
+import io.registry.server.core.model.Fault;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -35,9 +34,9 @@ public final class Avoidances {
     void put(Subscriber client, ServiceKey service, List<Avoided> avoided) {
         long addresses = avoided.stream().map(Avoided::address).distinct().count();
         if (addresses < avoided.size()) {
-            throw new RegistryException(
-                    ErrorCode.INVALID_PARAMETER,
-                    "avoided: " + avoided.size() + " entries for " + addresses + " addresses (expected: one for each)");
+            throw Fault.BAD_PARAMETER.error(
+                    "avoided: " + avoided.size() + " entries for " + addresses + " addresses (expected: one for each)",
+                    "avoided");
         }
         List<Avoided> before = reports.getOrDefault(client.client, Map.of()).getOrDefault(service, List.of());
         long more = size(service, avoided) - size(service, before);

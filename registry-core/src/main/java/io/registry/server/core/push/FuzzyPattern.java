@@ -1,10 +1,9 @@
 package io.registry.server.core.push;
 
 import io.registry.api.check.Names;
-import io.registry.api.error.ErrorCode;
-import io.registry.api.error.RegistryException;
 import io.registry.api.select.NamePattern;
 import io.registry.server.codec.UntrustedText;
+import io.registry.server.core.model.Fault;
 
 /**
  * A pattern of services or configuration entries: {@code namespace>>group>>name}. The namespace must match exactly. In group and name, a leading or
@@ -26,10 +25,10 @@ public record FuzzyPattern(String text, String namespace, String group, String n
         String[] parts = text.length() > LENGTH_MAX || !Names.isText(text) ? new String[0] : text.split(SEPARATOR, 3);
         if (parts.length != 3 || parts[0].isEmpty() || parts[1].isEmpty() || parts[2].isEmpty()) {
             String shown = text.length() > LENGTH_MAX ? UntrustedText.truncate(text, 64) : text;
-            throw new RegistryException(
-                    ErrorCode.INVALID_PARAMETER,
+            throw Fault.BAD_PARAMETER.error(
                     "groupKeyPattern: " + shown + " (expected: namespace>>group>>service, at most " + LENGTH_MAX
-                            + " characters)");
+                            + " characters)",
+                    "groupKeyPattern");
         }
         return new FuzzyPattern(text, parts[0], parts[1], parts[2]);
     }

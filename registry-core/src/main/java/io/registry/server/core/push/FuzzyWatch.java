@@ -1,11 +1,10 @@
 package io.registry.server.core.push;
 
 import com.google.common.collect.Lists;
-import io.registry.api.error.ErrorCode;
-import io.registry.api.error.RegistryException;
 import io.registry.distro.model.ClientId;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.event.RegistryLoop;
+import io.registry.server.core.model.Fault;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -126,9 +125,9 @@ public final class FuzzyWatch<K extends Comparable<K>> implements Consumer<Regis
     public void watch(ClientId client, FuzzyPattern pattern, boolean initial, Collection<String> known) {
         Map<String, Watch> ofClient = byClient.getOrDefault(client, Map.of());
         if (!ofClient.containsKey(pattern.text()) && ofClient.size() >= PATTERNS_MAX) {
-            throw new RegistryException(
-                    ErrorCode.OVER_LIMIT,
-                    "fuzzy watch pattern count: " + ofClient.size() + " (expected: fewer than " + PATTERNS_MAX + ")");
+            throw Fault.TOO_MANY.error(
+                    "fuzzy watch pattern count: " + ofClient.size() + " (expected: fewer than " + PATTERNS_MAX + ")",
+                    PATTERNS_MAX);
         }
         Watch watch = new Watch(client, pattern);
         known.stream()

@@ -1,11 +1,10 @@
 package io.registry.server.core.push;
 
-import io.registry.api.error.ErrorCode;
-import io.registry.api.error.RegistryException;
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.model.ClientId;
 import io.registry.distro.port.Cancellable;
 import io.registry.distro.port.DistroTimer;
+import io.registry.server.core.model.Fault;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -79,9 +78,7 @@ final class PendingAcks {
             return;
         }
         if (count >= WAITS_MAX) {
-            throw new RegistryException(
-                    ErrorCode.OVER_LIMIT,
-                    "waits for subscribers: " + count + " (expected: fewer than " + WAITS_MAX + ")");
+            throw Fault.BUSY.error("waits for subscribers: " + count + " (expected: fewer than " + WAITS_MAX + ")");
         }
         count++;
         waits.computeIfAbsent(service, key -> new ArrayList<>()).add(wait);

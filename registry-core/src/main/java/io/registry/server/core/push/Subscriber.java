@@ -1,10 +1,9 @@
 package io.registry.server.core.push;
 
-import io.registry.api.error.ErrorCode;
-import io.registry.api.error.RegistryException;
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.model.ClientId;
 import io.registry.server.core.client.HolderId;
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.service.Selection;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -60,10 +59,10 @@ final class Subscriber {
     void checkFilters(ServiceKey service) {
         int filters = slots.getOrDefault(service, List.of()).size();
         if (filters >= FILTERS_MAX) {
-            throw new RegistryException(
-                    ErrorCode.OVER_LIMIT,
+            throw Fault.TOO_MANY.error(
                     "filters of one client for " + service + ": " + filters + " (expected: fewer than " + FILTERS_MAX
-                            + ")");
+                            + ")",
+                    FILTERS_MAX);
         }
     }
 

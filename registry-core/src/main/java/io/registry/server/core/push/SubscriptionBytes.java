@@ -1,10 +1,10 @@
 package io.registry.server.core.push;
 
-import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.api.model.ServiceKey;
 import io.registry.server.core.client.HolderId;
 import io.registry.server.core.client.Reserve;
+import io.registry.server.core.model.Fault;
 
 /**
  * Limits the memory of subscriptions and watches, per client and per node. Clients may subscribe to services that do
@@ -53,8 +53,7 @@ final class SubscriptionBytes {
     }
 
     private static RegistryException refusal(String what, long held, long more, long max, String blame) {
-        return new RegistryException(
-                ErrorCode.OVER_LIMIT,
+        return Fault.MEMORY_FULL.error(
                 what + ": " + held + " bytes and " + more + " more (expected: at most " + max + ")" + blame);
     }
 

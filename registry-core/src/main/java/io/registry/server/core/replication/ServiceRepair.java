@@ -1,6 +1,5 @@
 package io.registry.server.core.replication;
 
-import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.DistroProtocol;
@@ -15,6 +14,7 @@ import io.registry.server.core.member.PeerCall;
 import io.registry.server.core.member.PeerCommand;
 import io.registry.server.core.member.ServiceDigest;
 import io.registry.server.core.member.ServiceRecords;
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.service.ServiceManager;
 import java.time.Duration;
 import java.util.List;
@@ -138,10 +138,8 @@ public final class ServiceRepair {
     public CompletableFuture<Repaired> repair(ServiceKey service) {
         Membership membership = members.membership();
         if (!membership.includesSelf() || membership.members().size() < 2) {
-            throw new RegistryException(
-                    ErrorCode.ILLEGAL_STATE,
-                    "members of the cluster: " + membership.members().size()
-                            + " (expected: at least two, including this node)");
+            throw Fault.STANDALONE.error("members of the cluster: "
+                    + membership.members().size() + " (expected: at least two, including this node)");
         }
         return verify(service).thenCompose(before -> {
             if (before.differing().isEmpty()) {

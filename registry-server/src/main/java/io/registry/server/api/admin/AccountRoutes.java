@@ -1,7 +1,6 @@
 package io.registry.server.api.admin;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.registry.api.error.ErrorCode;
 import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.AccountOperator;
 import io.registry.server.auth.Glob;
@@ -341,7 +340,6 @@ final class AccountRoutes {
         boolean keep = call.params().get(KEEP);
         if (tokens.hasConfiguredKeys()) {
             throw Fault.KEYS_FIXED.error(
-                    ErrorCode.ILLEGAL_STATE,
                     "registry.access.token-keys: set (expected: another key at its beginning, on each member, in the place"
                             + " of this call)");
         }

@@ -3,6 +3,7 @@ package io.registry.server.api.admin;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.core.command.Readiness;
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.core.persistent.PersistentStore;
@@ -230,8 +231,8 @@ final class BackupRoutes {
         restore.begin();
         long length = request.getContentLengthLong();
         if (length < 0) {
-            throw new RegistryException(
-                    ErrorCode.INVALID_PARAMETER, "Content-Length: missing (expected: the bytes of the backup)");
+            throw Fault.BAD_PARAMETER.error(
+                    "Content-Length: missing (expected: the bytes of the backup)", "Content-Length");
         }
         if (length > place.limit().fileBytes()) {
             return tooLarge(length + " bytes", place.limit().fileBytes());
@@ -263,9 +264,6 @@ final class BackupRoutes {
             return NacosDialect.V3.error(408, ErrorCode.INVALID_PARAMETER, "body did not arrive in time");
         } catch (RegistryException e) {
             LOG.warn("restore refused or unfinished: {}", e.getMessage());
-            if (e.code() == ErrorCode.ILLEGAL_STATE) {
-                return NacosDialect.V3.error(409, e.code(), e.getMessage());
-            }
             throw e;
         } finally {
             Files.deleteIfExists(file);

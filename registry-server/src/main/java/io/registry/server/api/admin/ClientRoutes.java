@@ -1,6 +1,5 @@
 package io.registry.server.api.admin;
 
-import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
@@ -221,7 +220,7 @@ final class ClientRoutes {
     }
 
     private static RegistryException unknown(String id) {
-        return Fault.NO_CLIENT.error(ErrorCode.NOT_FOUND, "clientId [ " + id + " ] not exist");
+        return Fault.NO_CLIENT.error("clientId [ " + id + " ] not exist");
     }
 
     private static BiPredicate<String, Integer> address(Params params) {

@@ -1,7 +1,5 @@
 package io.registry.server.api.admin;
 
-import io.registry.api.error.ErrorCode;
-import io.registry.api.error.RegistryException;
 import io.registry.distro.model.ClientId;
 import io.registry.proto.json.Utf8Json;
 import io.registry.server.codec.UntrustedText;
@@ -11,6 +9,7 @@ import io.registry.server.core.client.ClientManager;
 import io.registry.server.core.member.HostPort;
 import io.registry.server.core.member.MemberLoad;
 import io.registry.server.core.member.Members;
+import io.registry.server.core.model.Fault;
 import io.registry.server.http.Access;
 import io.registry.server.http.Audit;
 import io.registry.server.http.Cost;
@@ -165,10 +164,8 @@ final class LoaderRoutes {
     private Response move(HttpCall call, Response done) {
         String connection = call.params().get(CONNECTION);
         if (!call.await(rebalancer.move(new ClientId(connection), call.params().get(REDIRECT)))) {
-            throw new RegistryException(
-                    ErrorCode.NOT_FOUND,
-                    "connectionId: " + UntrustedText.truncate(connection)
-                            + " (expected: of a client that is connected to this node)");
+            throw Fault.NO_CLIENT.error("connectionId: " + UntrustedText.truncate(connection)
+                    + " (expected: of a client that is connected to this node)");
         }
         return done;
     }

@@ -41,7 +41,7 @@ final class MembershipRoutes {
     }
 
     private Operation addOperation() {
-        return Operation.of("Adds a node that waits to join.", Conflicts.as409(this::add))
+        return Operation.of("Adds a node that waits to join.", this::add)
                 .params(REQUIRED_ADDRESS)
                 .returns(String.class);
     }
@@ -52,7 +52,7 @@ final class MembershipRoutes {
     }
 
     private Operation removeOperation() {
-        return Operation.of("Removes a member, running or not.", Conflicts.as409(this::remove))
+        return Operation.of("Removes a member, running or not.", this::remove)
                 .params(ID, ADDRESS)
                 .returns(String.class);
     }

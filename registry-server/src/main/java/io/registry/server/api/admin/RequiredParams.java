@@ -1,6 +1,5 @@
 package io.registry.server.api.admin;
 
-import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.core.model.Fault;
 import io.registry.server.http.Param;
@@ -26,7 +25,7 @@ final class RequiredParams {
     }
 
     static RegistryException missing(Param<?> param) {
-        return Fault.REQUIRED.error(ErrorCode.MISSING_PARAMETER, message(param), param.name());
+        return Fault.REQUIRED.error(message(param), param.name());
     }
 
     private static String message(Param<?> param) {

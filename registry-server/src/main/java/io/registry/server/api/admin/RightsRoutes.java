@@ -107,7 +107,7 @@ final class RightsRoutes {
         String name = policy.managedUser(call.caller(), call.params().get(USER));
         Account stored = accounts.accounts().user(name);
         if (stored == null) {
-            throw Fault.NO_USER.error(
+            throw Fault.NO_USER.as(
                     ErrorCode.NOT_FOUND,
                     "username: " + UntrustedText.truncate(name) + " (expected: an existing user)",
                     name);

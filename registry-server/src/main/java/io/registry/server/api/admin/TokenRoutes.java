@@ -1,6 +1,5 @@
 package io.registry.server.api.admin;
 
-import io.registry.api.error.ErrorCode;
 import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.TokenOperator;
 import io.registry.server.codec.UntrustedText;
@@ -83,8 +82,7 @@ final class TokenRoutes {
 
     private Response create(HttpCall call) {
         if (call.caller().roles() != null) {
-            throw Fault.TOKEN_NOT_ENOUGH.error(
-                    ErrorCode.FORBIDDEN, AccessPolicy.NOT_ALLOWED + " A provider's JWT cannot create API tokens");
+            throw Fault.TOKEN_NOT_ENOUGH.error(AccessPolicy.NOT_ALLOWED + " A provider's JWT cannot create API tokens");
         }
         Params params = call.params();
         // A misspelled limit must not yield a token without it.
@@ -112,7 +110,7 @@ final class TokenRoutes {
 
     private Response revoke(HttpCall call) {
         if (call.caller().isReadOnly()) {
-            throw Fault.NOT_ALLOWED.error(ErrorCode.FORBIDDEN, AccessPolicy.NOT_ALLOWED);
+            throw Fault.NOT_ALLOWED.error(AccessPolicy.NOT_ALLOWED);
         }
         Params params = call.params();
         String id = params.get(ID);

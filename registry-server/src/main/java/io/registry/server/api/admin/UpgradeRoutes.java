@@ -21,7 +21,7 @@ record UpgradeRoutes(Supplier<CompletionStage<Integer>> finalizer) {
     private Operation finalizeOperation() {
         return Operation.of(
                         "Raises the feature level to that of the members' version, which rules out a downgrade.",
-                        Conflicts.as409(this::finalizeUpgrade))
+                        this::finalizeUpgrade)
                 .returns(Finalized.class);
     }
 

@@ -136,8 +136,7 @@ final class VerifyRoutes {
     }
 
     private Operation repairOperation() {
-        return Operation.of(
-                        "Makes all members fetch a service's differing records again.", Conflicts.as409(this::repair))
+        return Operation.of("Makes all members fetch a service's differing records again.", this::repair)
                 .params(ServiceNames.SERVICE_ARGUMENT)
                 .returns(Repair.class);
     }

@@ -84,7 +84,7 @@ public final class AdminInstanceRoutes {
         ServiceView view = discovery.service(service);
         if (Boolean.TRUE.equals(named.ephemeral())
                 || view != null && view.ephemeral() && view.instance(named.ip(), named.port()) != null) {
-            throw Fault.EPHEMERAL_INSTANCE.invalid(
+            throw Fault.EPHEMERAL_INSTANCE.error(
                     "instance " + named + ": ephemeral (expected: a persistent one; stop its application, or drain it"
                             + " with PUT /v3/admin/ns/drain)");
         }

@@ -1,9 +1,9 @@
 package io.registry.server.api.naming;
 
-import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.auth.Rule;
 import io.registry.server.codec.UntrustedText;
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.naming.HealthCheck;
 import io.registry.server.http.Access;
 import io.registry.server.http.JsonText;
@@ -55,7 +55,7 @@ final class Checkers {
     static HealthCheck parse(String text) {
         Map<String, @Nullable Object> json = JsonText.object("healthChecker", text);
         if (json == null) {
-            throw new RegistryException(ErrorCode.INVALID_PARAMETER, "json param invalid.");
+            throw Fault.BAD_PARAMETER.error("json param invalid.", "healthChecker");
         }
         String type = JsonText.scalar(json, "type");
         if ("TCP".equals(type)) {

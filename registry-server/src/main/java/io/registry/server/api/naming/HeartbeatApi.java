@@ -1,12 +1,11 @@
 package io.registry.server.api.naming;
 
-import io.registry.api.error.ErrorCode;
-import io.registry.api.error.RegistryException;
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
 import io.registry.proto.json.Utf8Json;
 import io.registry.server.core.command.HeartbeatResult;
 import io.registry.server.core.command.InstanceOperator;
+import io.registry.server.core.model.Fault;
 import io.registry.server.http.Handler;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Input;
@@ -68,12 +67,11 @@ final class HeartbeatApi {
 
     private static void check(BeatText beat, Instance full) {
         if (!beat.ephemeral()) {
-            throw new RegistryException(
-                    ErrorCode.INVALID_PARAMETER,
-                    "beat: ephemeral=false (expected: true; persistent instances do not beat)");
+            throw Fault.BAD_PARAMETER.error(
+                    "beat: ephemeral=false (expected: true; persistent instances do not beat)", "beat");
         }
         if (full.ip().isEmpty()) {
-            throw new RegistryException(ErrorCode.MISSING_PARAMETER, "Param 'ip' is required.");
+            throw Fault.REQUIRED.error("Param 'ip' is required.", "ip");
         }
     }
 }

@@ -314,10 +314,9 @@ public final class ApiServlet extends HttpServlet {
         } catch (RejectedRequest e) {
             response = e.response(exchange.dialect());
         } catch (RegistryException e) {
-            Response error = e.code() == ErrorCode.FORBIDDEN
-                    ? exchange.denied(true, String.valueOf(e.getMessage()))
-                    : exchange.dialect().error(e.code(), explained(exchange, e));
-            response = error.because(Fault.of(e));
+            response = e.code() == ErrorCode.FORBIDDEN
+                    ? exchange.denied(true, e.getMessage()).because(Fault.of(e))
+                    : exchange.dialect().error(Fault.restore(e.code(), explained(exchange, e), Fault.of(e)));
         } catch (RuntimeException e) {
             log.error("request failed, answered with 500: {} {}", exchange.method(), exchange.path, e);
             response = exchange.dialect().error(ErrorCode.INTERNAL, "server error");

@@ -59,7 +59,7 @@ public final class Refusal {
 
     /** There is no leader, and the change was not accepted. */
     public static RegistryException noLeader() {
-        return Fault.NOT_WRITTEN.error(ErrorCode.NO_LEADER, NOT_TAKEN);
+        return Fault.NOT_WRITTEN.error(NOT_TAKEN);
     }
 
     /** Distinguishes {@link #noLeader()} from {@link #unknown()}, which has the same code. */
@@ -70,7 +70,6 @@ public final class Refusal {
     /** The request timed out, and the change may still commit. */
     public static RegistryException unknown() {
         return Fault.MAYBE_WRITTEN.error(
-                ErrorCode.NO_LEADER,
                 "no leader: a majority of the members has not answered in time; the change may still be committed");
     }
 
@@ -82,7 +81,6 @@ public final class Refusal {
     /** The request timed out because of a disk. It has the code of any other timeout, after which clients try again. */
     public static RegistryException slowDisk(String description, boolean mayCommit) {
         return Fault.SLOW_DISK.error(
-                ErrorCode.NO_LEADER,
                 description + (mayCommit ? "; the change may still be committed" : "; the change was not accepted"));
     }
 
@@ -108,7 +106,6 @@ public final class Refusal {
     /** The command was committed, but this member received it inside a snapshot. */
     public static RegistryException resultUnknown() {
         return Fault.MAYBE_WRITTEN.error(
-                ErrorCode.NO_LEADER,
                 "the change was committed while this member was catching up, so it cannot tell whether it took effect");
     }
 

@@ -1,8 +1,8 @@
 package io.registry.server.core.model.config;
 
-import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.codec.UntrustedText;
+import io.registry.server.core.model.Fault;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashSet;
@@ -137,8 +137,6 @@ public record NacosLabelRule(String version, String expression) {
     }
 
     private static RegistryException invalid(String parameter, String value, String expected) {
-        return new RegistryException(
-                ErrorCode.INVALID_PARAMETER,
-                parameter + ": " + UntrustedText.sanitize(value, SHOWN_MAX) + " (expected: " + expected + ")");
+        return Fault.badParameter(parameter, UntrustedText.sanitize(value, SHOWN_MAX), expected);
     }
 }

@@ -73,7 +73,10 @@ public record ConfigArchive(Map<ConfigKey, Draft> entries, List<String> unrecogn
             for (Map.Entry<ConfigKey, ConfigEntry> each : entries) {
                 ConfigKey key = each.getKey();
                 if (ConfigNames.isDots(key)) {
-                    throw invalid(key.toString(), "would unpack outside its directory", "a name other than . and ..");
+                    throw Fault.badParameter(
+                            UntrustedText.sanitize(key.toString()),
+                            "would unpack outside its directory",
+                            "a name other than . and ..");
                 }
                 ZipEntry file = new ZipEntry(key.group() + "/" + key.dataId());
                 if (ArchiveLayout.isAmbiguous(file.getName())) {
@@ -161,10 +164,10 @@ public record ConfigArchive(Map<ConfigKey, Draft> entries, List<String> unrecogn
         }
         unrecognized.addAll(items.keySet());
         if (entries.isEmpty() && invalid.isEmpty() && !unrecognized.isEmpty()) {
-            throw Fault.ARCHIVE_EMPTY.on(invalid(
+            throw Fault.ARCHIVE_EMPTY.refusal(
                     "file",
                     "no entry",
-                    "files named group/dataId" + (described ? " and listed in " + ArchiveMetadata.V2.file : "")));
+                    "files named group/dataId" + (described ? " and listed in " + ArchiveMetadata.V2.file : ""));
         }
         return new ConfigArchive(entries, unrecognized, invalid);
     }
@@ -225,7 +228,7 @@ public record ConfigArchive(Map<ConfigKey, Draft> entries, List<String> unrecogn
             bytes += name.length() + content.length;
             checkBytes(bytes);
             if (files.put(name, content) != null) {
-                throw Fault.ZIP_TWICE.on(invalid(name, "twice in the archive", "once"), name);
+                throw Fault.ZIP_TWICE.refusal(UntrustedText.sanitize(name), "twice in the archive", "once", name);
             }
         }
 
@@ -267,7 +270,7 @@ public record ConfigArchive(Map<ConfigKey, Draft> entries, List<String> unrecogn
         try {
             return StandardCharsets.UTF_8.newDecoder().decode(bytes).toString();
         } catch (CharacterCodingException e) {
-            throw Fault.NOT_UTF8.invalid(
+            throw Fault.NOT_UTF8.error(
                     "unreadable at byte " + bytes.position() + " (expected: text in UTF-8)", bytes.position());
         }
     }
@@ -278,27 +281,25 @@ public record ConfigArchive(Map<ConfigKey, Draft> entries, List<String> unrecogn
 
     static void checkEntries(int count) {
         if (count > ENTRIES_MAX) {
-            throw Fault.ARCHIVE_TOO_MANY.on(
-                    invalid(
-                            "entries in the archive",
-                            Integer.toString(count),
-                            "at most " + ENTRIES_MAX + "; split it by group or dataId"),
+            throw Fault.ARCHIVE_TOO_MANY.refusal(
+                    "entries in the archive",
+                    count,
+                    "at most " + ENTRIES_MAX + "; split it by group or dataId",
                     ENTRIES_MAX);
         }
     }
 
     private static void checkBytes(int bytes) {
         if (bytes > BYTES_MAX) {
-            throw Fault.ARCHIVE_TOO_LARGE.on(
-                    invalid(
-                            "unpacked bytes of the archive",
-                            "more than " + BYTES_MAX,
-                            "at most that; split it by group or dataId"),
+            throw Fault.ARCHIVE_TOO_LARGE.refusal(
+                    "unpacked bytes of the archive",
+                    "more than " + BYTES_MAX,
+                    "at most that; split it by group or dataId",
                     BYTES_MAX);
         }
     }
 
     public static RegistryException invalid(String what, String found, String expected) {
-        return ArchiveLayout.invalid(what, found, expected);
+        return Fault.badParameter(UntrustedText.sanitize(what), found, expected);
     }
 }

@@ -1,17 +1,16 @@
 package io.registry.server.api.config.archives;
 
-import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.api.config.entries.ConfigCalls;
 import io.registry.server.api.config.entries.ConfigParams;
 import io.registry.server.api.config.entries.EntryAccess;
-import io.registry.server.api.config.history.RollbackRoutes;
 import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.Rule;
 import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.config.Clone;
 import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.core.config.Draft;
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Param;
@@ -47,9 +46,8 @@ public final class ConfigBatches {
             params -> {
                 String target = params.get(TARGET);
                 if (target == null && !params.has(ConfigParams.TENANT) && !params.has(ConfigParams.NAMESPACE_ID)) {
-                    throw new RegistryException(
-                            ErrorCode.MISSING_PARAMETER,
-                            "namespaceId: missing (expected: the namespace to clone into)");
+                    throw Fault.REQUIRED.error(
+                            "namespaceId: missing (expected: the namespace to clone into)", "namespaceId");
                 }
                 return target == null ? params.get(ConfigParams.NAMESPACE) : target;
             },
@@ -158,8 +156,7 @@ public final class ConfigBatches {
         Params params = call.params();
         Set<Long> ids = params.get(ConfigParams.IDS);
         if (ids.isEmpty()) {
-            throw new RegistryException(
-                    ErrorCode.MISSING_PARAMETER, "ids: missing (expected: ids of entries, separated by commas)");
+            throw Fault.REQUIRED.error("ids: missing (expected: ids of entries, separated by commas)", "ids");
         }
         ConfigCalls.checkRemoval(call);
         String message = params.get(ConfigCalls.MESSAGE);
@@ -173,10 +170,6 @@ public final class ConfigBatches {
                 throw outside("ids", key, namespace);
             }
         }
-        try {
-            ConfigImport.bulk(calls, policy, call).remove(keys, message);
-        } catch (RegistryException e) {
-            throw new RejectedRequest(RollbackRoutes.conflictOrThrow(e));
-        }
+        ConfigImport.bulk(calls, policy, call).remove(keys, message);
     }
 }

@@ -1,12 +1,10 @@
 package io.registry.server.api.config.archives;
 
-import io.registry.api.error.RegistryException;
 import io.registry.api.model.ServiceKey;
 import io.registry.server.api.config.entries.ConfigCalls;
 import io.registry.server.api.config.entries.ConfigParams;
 import io.registry.server.api.config.entries.EntryAccess;
 import io.registry.server.api.config.history.ChangeSetCalls;
-import io.registry.server.api.config.history.RollbackRoutes;
 import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.Resource;
 import io.registry.server.auth.Rule;
@@ -16,6 +14,7 @@ import io.registry.server.core.config.BulkChange.Policy;
 import io.registry.server.core.config.ConfigNames;
 import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.core.config.Draft;
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.NacosDialect;
@@ -102,7 +101,7 @@ public final class ConfigImport {
                 .filter(policy -> policy.name().equalsIgnoreCase(text))
                 .findFirst()
                 .orElseThrow(() ->
-                        ConfigArchive.invalid(POLICY.name(), UntrustedText.sanitize(text), "ABORT, SKIP or OVERWRITE"));
+                        Fault.badParameter(POLICY.name(), UntrustedText.sanitize(text), "ABORT, SKIP or OVERWRITE"));
     }
 
     public Report run() {
@@ -112,7 +111,7 @@ public final class ConfigImport {
         ConfigArchive archive = read(lenient);
         EntryAccess.authorize(access, call, Rule.OPERATE, archive.entries().keySet());
         if (call.params().get(STRICT) && !lenient && !archive.unrecognized().isEmpty()) {
-            throw ConfigArchive.invalid(
+            throw Fault.badParameter(
                     "file",
                     UntrustedText.sanitize(archive.unrecognized().iterator().next()),
                     "an entry named group/dataId that agrees with the metadata, or skipInvalid=true");
@@ -145,12 +144,7 @@ public final class ConfigImport {
             throw POLICY.refusal(policy.name(), "SKIP or OVERWRITE beside a token");
         }
         call.await(calls.configuration().catchUp());
-        BulkChange.Imported result;
-        try {
-            result = bulk(calls, access, call).store(archive.entries(), policy, token);
-        } catch (RegistryException e) {
-            throw new RejectedRequest(RollbackRoutes.conflictOrThrow(e));
-        }
+        BulkChange.Imported result = bulk(calls, access, call).store(archive.entries(), policy, token);
         if (call.params().get(STRICT) && !result.failed().isEmpty()) {
             ConfigKey first = result.failed().get(0);
             String text = "existing entries: " + result.failed().size() + ", such as " + first.group() + "/"

@@ -1,7 +1,6 @@
 package io.registry.server.api.config.archives;
 
-import io.registry.api.error.ErrorCode;
-import io.registry.api.error.RegistryException;
+import io.registry.server.core.model.Fault;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Param;
 
@@ -24,8 +23,7 @@ final class Upload {
 
     byte[] file() {
         if (call.body().length == 0) {
-            throw new RegistryException(
-                    ErrorCode.INVALID_PARAMETER,
+            throw Fault.NO_ZIP.error(
                     "file: missing (expected: a zip archive, as the part \"file\" of a multipart form or as a body of type application/zip)");
         }
         return call.body();

@@ -1,6 +1,7 @@
 package io.registry.server.api.config.archives;
 
 import io.registry.api.error.RegistryException;
+import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.model.Fault;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -52,10 +53,10 @@ final class ZipReader {
             end--;
         }
         if (end < 0) {
-            throw Fault.NO_ZIP.on(ConfigArchive.invalid(
+            throw Fault.NO_ZIP.refusal(
                     "file",
                     "truncated or of another format",
-                    "a zip archive; for a SQL dump see registry import --from=FILE"));
+                    "a zip archive; for a SQL dump see registry import --from=FILE");
         }
         try {
             if (end < LOCATOR_BYTES || bytes.getInt(end - LOCATOR_BYTES) != LOCATOR_64) {
@@ -74,8 +75,7 @@ final class ZipReader {
         while (at - start != length) {
             expect(CENTRAL, at);
             if (files.size() == max) {
-                throw Fault.ARCHIVE_TOO_MANY.on(
-                        ConfigArchive.invalid("files in the archive", "more than " + max, "at most that"), max);
+                throw Fault.ARCHIVE_TOO_MANY.refusal("files in the archive", "more than " + max, "at most that", max);
             }
             int extra = at + CENTRAL_BYTES + bytes.getChar(at + 28);
             int comment = extra + bytes.getChar(at + 30);
@@ -112,12 +112,12 @@ final class ZipReader {
     /** Unpacks a file. Of one that has more than {@code max} bytes, it returns one more. */
     byte[] read(File file, int max) {
         if (file.encrypted()) {
-            throw Fault.ZIP_ENCRYPTED.on(
-                    ConfigArchive.invalid(file.name(), "encrypted", "an archive without a password"));
+            throw Fault.ZIP_ENCRYPTED.refusal(
+                    UntrustedText.sanitize(file.name()), "encrypted", "an archive without a password");
         }
         if (file.method() != ZipEntry.STORED && file.method() != ZipEntry.DEFLATED) {
-            throw Fault.ZIP_METHOD.on(
-                    ConfigArchive.invalid(file.name(), "compression method " + file.method(), "deflate or none"));
+            throw Fault.ZIP_METHOD.refusal(
+                    UntrustedText.sanitize(file.name()), "compression method " + file.method(), "deflate or none");
         }
         // Files that share their bytes could multiply the work.
         packedBytesRead += Integer.toUnsignedLong(file.packedBytes());
@@ -156,6 +156,6 @@ final class ZipReader {
     }
 
     private static RegistryException damaged(String name) {
-        return Fault.ZIP_DAMAGED.on(ConfigArchive.invalid(name, "damaged", "an intact zip archive"), name);
+        return Fault.ZIP_DAMAGED.refusal(UntrustedText.sanitize(name), "damaged", "an intact zip archive", name);
     }
 }

@@ -219,7 +219,7 @@ public final class ConfigCalls {
         String text = draft.text();
         // Typed clients switch on this code. Version 1 has none, and keeps the message of the core.
         if ((text == null || text.isBlank()) && !call.path().startsWith("/v1/")) {
-            throw new RegistryException(ErrorCode.MISSING_PARAMETER, NacosDialect.V2.missing(CONTENT));
+            throw Fault.REQUIRED.error(NacosDialect.V2.missing(CONTENT), CONTENT.name());
         }
         if (rule == null) {
             awaitWrite(call, key.toString(), configuration.publish(call.origin(), key, draft, casMd5(call)));

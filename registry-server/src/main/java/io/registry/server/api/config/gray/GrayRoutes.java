@@ -1,7 +1,5 @@
 package io.registry.server.api.config.gray;
 
-import io.registry.api.error.ErrorCode;
-import io.registry.api.error.RegistryException;
 import io.registry.server.api.config.entries.Absence;
 import io.registry.server.api.config.entries.ConfigCalls;
 import io.registry.server.api.config.entries.ConfigParams;
@@ -109,7 +107,6 @@ public final class GrayRoutes {
             Response one = one(texts, name, RecordJson::success);
             if (one == null) {
                 throw Fault.NO_RELEASE.error(
-                        ErrorCode.NOT_FOUND,
                         "Config gray version not found. grayName: " + name + " (expected: a gray release of "
                                 + texts.key() + ")",
                         name);
@@ -163,7 +160,7 @@ public final class GrayRoutes {
     private Operation putOperation() {
         return Operation.of(
                         "Starts a gray release, or changes its rule or text. casMd5 is that of the release; a conflict has status 409.",
-                        RollbackRoutes.withConflicts(this::put))
+                        this::put)
                 .params(ConfigParams.KEY, NAME, CONTENT, GrayParams.RULE)
                 .params(ConfigCalls.TYPE, ConfigCalls.DATA_KEY, ConfigCalls.CONDITION, ConfigCalls.MESSAGE)
                 .carrying(configuration.textBytesMax())
@@ -181,8 +178,7 @@ public final class GrayRoutes {
             params.refuse("none without content", ConfigCalls.TYPE, ConfigCalls.DATA_KEY);
         }
         if (rule == null && (text == null || !exists(call, key, name))) {
-            throw new RegistryException(
-                    ErrorCode.MISSING_PARAMETER, "addresses, labels or percent: missing (expected: one of them)");
+            throw Fault.NO_GRAY_RULE.error("addresses, labels or percent: missing (expected: one of them)");
         }
         var draft = new Draft(
                 text,
@@ -221,7 +217,7 @@ public final class GrayRoutes {
         return Operation.of(
                         "Makes the text of a gray release the base text, and ends the release. A conflict has status 409."
                                 + " Without casMd5, or with casMd5=unedited, an edit of the base text since the release began is one.",
-                        RollbackRoutes.withConflicts(this::promote))
+                        this::promote)
                 .params(ConfigParams.KEY, NAME, GRAY_MD5, ConfigCalls.MESSAGE)
                 .params(RollbackRoutes.condition())
                 .returns(Boolean.class);

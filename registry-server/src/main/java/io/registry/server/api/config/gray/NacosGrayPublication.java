@@ -1,6 +1,5 @@
 package io.registry.server.api.config.gray;
 
-import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.api.config.entries.ConfigCalls;
 import io.registry.server.api.config.entries.ConfigParams;
@@ -65,7 +64,7 @@ record NacosGrayPublication(ConfigCalls calls) {
         params.get(TYPE);
         String expression = params.either(EXPRESSION, OTHER_EXPRESSION);
         if (expression == null) {
-            throw new RegistryException(ErrorCode.MISSING_PARAMETER, NacosDialect.V3.missing(EXPRESSION));
+            throw Fault.NO_GRAY_RULE.error(NacosDialect.V3.missing(EXPRESSION));
         }
         String version = params.get(VERSION);
         try {

@@ -78,7 +78,7 @@ public final class HistoryImportRoutes {
     private Operation createOperation() {
         return Operation.of(
                         "Creates an entry with the versions that it had in another registry, the oldest first. Status 409 if it exists.",
-                        RollbackRoutes.withConflicts(this::create))
+                        this::create)
                 .params(ConfigParams.KEY)
                 .body(EntryWithHistory.class)
                 .carrying(calls.configuration().textBytesMax())

@@ -65,18 +65,13 @@ public record RollbackCalls(ChangeSetCalls changeSets, Rollbacks plans, Listener
 
     /** Adds the parameter to an operation. Only the calls that have it go to {@code healing}. */
     public static Operation offer(Operation plain, Handler healing) {
-        Handler handler =
-                call -> (call.params().get(HEAL) == null ? plain.handler() : RollbackRoutes.withConflicts(healing))
-                        .handle(call);
+        Handler handler = call -> (call.params().get(HEAL) == null ? plain.handler() : healing).handle(call);
         return plain.handledBy(handler).params(HEAL).returns(HealingWrites.class);
     }
 
     /** Adds the parameter to an operation that heals without it too. */
     public static Operation healing(Operation operation) {
-        return operation
-                .handledBy(RollbackRoutes.withConflicts(operation.handler()))
-                .params(HEAL)
-                .returns(HealingWrites.class);
+        return operation.params(HEAL).returns(HealingWrites.class);
     }
 
     /** Makes another write reject the parameter, so that its caller does not take the application for healed. */
@@ -206,7 +201,7 @@ public record RollbackCalls(ChangeSetCalls changeSets, Rollbacks plans, Listener
     }
 
     private static RegistryException conflict() {
-        return Fault.CONFLICT.error(ErrorCode.ILLEGAL_STATE, WriteChecks.CAS_FAILED);
+        return Fault.CONFLICT.error(WriteChecks.CAS_FAILED);
     }
 
     private static Heal heal(HttpCall call) {

@@ -1,7 +1,5 @@
 package io.registry.server.api.config.history;
 
-import io.registry.api.error.ErrorCode;
-import io.registry.api.error.RegistryException;
 import io.registry.server.api.config.entries.ConfigCalls;
 import io.registry.server.api.config.entries.ConfigParams;
 import io.registry.server.audit.WriteOutcomes;
@@ -10,7 +8,6 @@ import io.registry.server.auth.Resource;
 import io.registry.server.core.config.Heal;
 import io.registry.server.core.config.HistoryOperator;
 import io.registry.server.core.config.Rollbacks;
-import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigVersion;
 import io.registry.server.core.model.config.Precondition;
@@ -19,7 +16,6 @@ import io.registry.server.core.query.Page;
 import io.registry.server.http.Access;
 import io.registry.server.http.Audit;
 import io.registry.server.http.Cost;
-import io.registry.server.http.Handler;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Input;
 import io.registry.server.http.Operation;
@@ -121,7 +117,7 @@ public final class RollbackRoutes {
     private Operation purgeOperation() {
         return Operation.of(
                         "Erases all versions of an entry for good, and returns their number. The present text stays. Status 409 while it has gray releases.",
-                        withConflicts(this::purge))
+                        this::purge)
                 .params(ConfigParams.KEY, ONE_VERSION)
                 .returns(Integer.class);
     }
@@ -175,7 +171,7 @@ public final class RollbackRoutes {
     private Operation rewindOperation() {
         return Operation.of(
                         "Takes all entries of a namespace back to a point in time, atomically, and heals.",
-                        withConflicts(this::rewind))
+                        this::rewind)
                 .costing(Cost.SCAN)
                 .params(NAMESPACE, AT, TOKEN, EVEN_IF_INCOMPLETE)
                 .params(FILTERS)
@@ -208,24 +204,5 @@ public final class RollbackRoutes {
     private static String detail(Rewind.Step step) {
         ConfigVersion version = step.version();
         return step.key() + (version == null ? " deleted" : " version=" + version.id());
-    }
-
-    /** Gives status 409 to a write that the present state forbids. */
-    public static Handler withConflicts(Handler write) {
-        return call -> {
-            try {
-                return write.handle(call);
-            } catch (RegistryException e) {
-                return conflictOrThrow(e);
-            }
-        };
-    }
-
-    public static Response conflictOrThrow(RegistryException refusal) {
-        if (refusal.code() != ErrorCode.ILLEGAL_STATE) {
-            throw refusal;
-        }
-        return ResultBody.error(409, ResultBody.Code.CONFLICT, refusal.getMessage())
-                .because(Fault.of(refusal));
     }
 }

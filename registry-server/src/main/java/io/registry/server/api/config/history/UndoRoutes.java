@@ -43,11 +43,10 @@ public final class UndoRoutes {
 
     public void addTo(Routes routes) {
         Operation preview = Operation.of(
-                "Tells what undoing a change set would do to each entry, or fails as that would.",
-                RollbackRoutes.withConflicts(this::preview));
+                "Tells what undoing a change set would do to each entry, or fails as that would.", this::preview);
         Operation undo = Operation.of(
                         "Takes a change set back with another one, which heals. Status 409 if one of its entries has changed since.",
-                        RollbackRoutes.withConflicts(this::undo))
+                        this::undo)
                 .costing(Cost.SCAN)
                 .params(ConfigCalls.MESSAGE);
         routes.under("/v3/admin/cs/history/undo", Access.PER_ITEM)

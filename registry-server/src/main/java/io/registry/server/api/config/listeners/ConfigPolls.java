@@ -13,6 +13,7 @@ import io.registry.server.core.config.ConfigNames;
 import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.core.event.Origin;
 import io.registry.server.core.event.RegistryEvent;
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.config.ConfigChange;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.GrayClient;
@@ -215,9 +216,9 @@ public final class ConfigPolls implements LongPollHandler, ConfigListeners.Polls
     }
 
     private static RegistryException malformed(String what, String expected) {
-        return new RegistryException(
-                ErrorCode.INVALID_PARAMETER,
-                "invalid probeModify: " + LISTENED.name() + ": " + what + " (expected: " + expected + ")");
+        return Fault.BAD_PARAMETER.error(
+                "invalid probeModify: " + LISTENED.name() + ": " + what + " (expected: " + expected + ")",
+                LISTENED.name());
     }
 
     /** Some clients encode it twice. */
@@ -308,10 +309,8 @@ public final class ConfigPolls implements LongPollHandler, ConfigListeners.Polls
 
     private void hold(Poll poll, List<WatchedEntry> watched) {
         if (!pollPermits.tryAcquire()) {
-            throw new RegistryException(
-                    ErrorCode.OVER_LIMIT,
-                    "polls for configuration: " + pollsMax
-                            + " are open (expected: fewer, or a larger heap and registry.limits.http-connections)");
+            throw Fault.BUSY.error("polls for configuration: " + pollsMax
+                    + " are open (expected: fewer, or a larger heap and registry.limits.http-connections)");
         }
         poll.permits = 1;
         poll.bytes = watched.stream().mapToLong(WatchedEntry::bytes).sum();
@@ -319,8 +318,7 @@ public final class ConfigPolls implements LongPollHandler, ConfigListeners.Polls
         if (now > heldMax) {
             held.addAndGet(-poll.bytes);
             pollPermits.release(poll.permits);
-            throw new RegistryException(
-                    ErrorCode.OVER_LIMIT,
+            throw Fault.BUSY.error(
                     "polls for configuration: " + now + " bytes (expected: at most " + heldMax + "; try again later)");
         }
     }

@@ -139,8 +139,8 @@ public final class ConfigSearch {
         EntryFilter filter = call.params().get(EntryFilter.PARAMS);
         List<Map.Entry<ConfigKey, ConfigEntry>> found = findAll(filter, policy.readableEntries(call.caller()));
         if (found.size() > BATCHED_MAX) {
-            throw Fault.TOO_MUCH_AT_ONCE.on(ConfigArchive.invalid(
-                    "entries that match", Integer.toString(found.size()), "at most " + BATCHED_MAX + "; add a filter"));
+            throw Fault.TOO_MUCH_AT_ONCE.refusal(
+                    "entries that match", found.size(), "at most " + BATCHED_MAX + "; add a filter");
         }
         List<Batch> batches = new ArrayList<>();
         List<String> ids = new ArrayList<>();
@@ -185,7 +185,7 @@ public final class ConfigSearch {
         Set<Long> ids = query.filter().ids();
         List<Map.Entry<ConfigKey, ConfigEntry>> found = findAll(query.filter(), readable);
         if (found.size() < ids.size()) {
-            throw Fault.NO_ENTRY.on(ConfigArchive.invalid(
+            throw Fault.NO_ENTRY.on(Fault.badParameter(
                     "ids", found.size() + " of " + ids.size() + " found", "ids from a current list"));
         }
         byte[] zip = ConfigArchive.write(found, query.format(), releases(query.filter(), readable));

@@ -2,7 +2,6 @@ package io.registry.server.api.config.search;
 
 import com.google.common.collect.Iterators;
 import io.registry.api.text.SavedText;
-import io.registry.server.api.config.archives.ConfigArchive;
 import io.registry.server.api.config.entries.EntryFilter;
 import io.registry.server.api.config.entries.EntryScan;
 import io.registry.server.auth.AccessPolicy;
@@ -78,10 +77,8 @@ public final class TextSearch {
     /** The error does not repeat it, since people search for passwords. */
     private static String checked(String text) {
         if (text.length() > SOUGHT_MAX || text.contains("\n") || text.contains("\r")) {
-            throw Fault.TOO_LONG.on(
-                    ConfigArchive.invalid("text", "***", "one line of at most " + SOUGHT_MAX + " characters"),
-                    "search",
-                    SOUGHT_MAX);
+            throw Fault.TOO_LONG.refusal(
+                    "text", "***", "one line of at most " + SOUGHT_MAX + " characters", "search", SOUGHT_MAX);
         }
         return text;
     }
