@@ -44,8 +44,9 @@ import {button, command, failed, notice} from './ui.js';
  * @property {(values: Values) => boolean} [allowed] The same, and the dialog names the permission.
  * @property {Afterwards<unknown>} [done] Runs after success.
  * @property {Afterwards<string | undefined>} [next] The link to follow then, unless the user has gone elsewhere.
- * @property {Afterwards<unknown>} [report] Replaces "Done".
- * @property {Afterwards<unknown>} [warning] Replaces both, if the result is not the one that was wanted.
+ * @property {Afterwards<string | [string, ...unknown[]]>} [report] The sentence that says what was done, perhaps followed
+ *   by links. The messages of an undo repeat the sentence, without the links.
+ * @property {Afterwards<unknown>} [warning] Replaces it, if the result is not the one that was wanted.
  * @property {(values: Values) => Promise<{groupName: string, dataId: string}[] | undefined>} [reread] After a
  *   failure, reads again what `effect` and `calls` rest on. Returns the entries that have changed, unless it fails.
  * @property {boolean} [dangerous]
@@ -352,11 +353,13 @@ function announceDone(action, values, {result, results}, after) {
   const {undo, need} = action;
   const undoable = undo && !after?.failure && action.undoable?.(result, values) !== false;
   const offer = () => (undoable ? button(t('undo'), revert) : nothing);
+  const report = () => [action.report?.(result, values, results) ?? t('done', ...words(action, values))].flat();
+  const sentence = () => (action.report ? String(report()[0]) : words(action, values).join(' '));
   let uncertain = false;
 
   async function revert() {
     if (!undo) return;
-    const label = () => html`<span>${t('undoing', ...words(action, values))}</span>`;
+    const label = () => html`<span>${t('undoing', sentence())}</span>`;
     /** @param {Steps} steps */
     const progressed = steps => announce(() => [label(), progress(steps)]);
     progressed({done: 0, total: 1});
@@ -364,13 +367,12 @@ function announceDone(action, values, {result, results}, after) {
     const {failure} = sent.result;
     uncertain ||= Boolean(sent.unsure);
     if (failure) announce(() => [label(), refusal(sent, need, uncertain), offer()]);
-    else announceResult(() => t('undone', ...words(action, values)), sent.results);
+    else announceResult(() => t('undone', sentence()), sent.results);
     refresh();
   }
 
   const warning = () => action.warning?.(result, values, results);
-  const text = () => warning() ?? action.report?.(result, values, results) ?? t('done', ...words(action, values));
-  announceResult(text, results, offer, Boolean(warning()));
+  announceResult(() => warning() ?? report(), results, offer, Boolean(warning()));
 }
 
 /** @param {() => unknown} text @param {Result<any>[]} results @param {() => unknown} [tools] */

@@ -117,6 +117,7 @@ async function editCheck(scope, subject) {
 
   propose({
     title: () => t(scope.serviceName ? 'setCheck' : 'setDefaultCheck'),
+    report: () => t(scope.serviceName ? 'done.setCheck' : 'done.setDefaultCheck', subject),
     subject,
     need,
     fields: [
@@ -187,6 +188,8 @@ function removeCheck(check) {
   const scope = {namespaceId, groupName, serviceName};
   propose({
     title: () => t('removeCheck'),
+    report: () =>
+      t(serviceName ? 'done.removeCheck' : 'done.removeDefaultCheck', serviceName ?? namespaceName(namespaceId)),
     subject: serviceName ?? namespaceName(namespaceId),
     need: permission('operate', scope),
     effect: () => t(serviceName ? 'removeCheckEffect' : 'removeDefaultCheckEffect'),

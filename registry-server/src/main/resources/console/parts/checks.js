@@ -12,6 +12,7 @@ import {t, term} from '../text.js';
 import {addressLink, ago, badge, button, card, filter, loaded} from '../ui.js';
 import {memberName, notice, pager, permission, table} from '../ui.js';
 import {lastServingWarning} from './drains.js';
+import {instanceReport} from './instance-report.js';
 import {metadataParam} from './metadata.js';
 
 /** @param {Pick<LastCheck, 'reason' | 'status'>} last */
@@ -145,6 +146,7 @@ function editCheck(service, cluster) {
   }
   propose({
     title: () => t('saveCheck'),
+    report: () => t('done.saveCheck', clusterName, service.serviceName),
     subject: `${service.serviceName} / ${clusterName}`,
     need: permission('operate', service),
     fields: [
@@ -214,6 +216,7 @@ function mark(service, {ip, port, clusterName, healthy}) {
   });
   propose({
     title: () => t(healthy ? 'markUnhealthy' : 'markHealthy'),
+    report: () => instanceReport(healthy ? 'done.markUnhealthy' : 'done.markHealthy', {service, ip, port}),
     subject: `${service.serviceName} ${ip}:${port}`,
     need: permission('operate', service),
     dangerous: healthy,

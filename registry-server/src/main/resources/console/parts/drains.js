@@ -91,7 +91,7 @@ export async function drain(name, target) {
     guard: {seen: earlier, read: () => current(target)},
     undo: () => restore(target, earlier),
     undoable: () => !(earlier && target.clientId),
-    report: () => html`${t('drainBegun', subject())} ${holdersLink(target)}`,
+    report: () => [t('drainBegun', subject()), ' ', holdersLink(target)],
   });
 }
 
@@ -166,6 +166,7 @@ export function endDrain(drain) {
     subject: () => nameOf(drain),
     need: permission('operate'),
     effect: () => t('endDrainEffect'),
+    report: () => t('done.endDrain', nameOf(drain)),
     calls: () => ({method: 'DELETE', path: PATH, params: {id: drain.id}}),
     guard: {seen: drain, read: () => current(targetOf(drain))},
     undo: () => restore(targetOf(drain), drain),

@@ -13,6 +13,7 @@ import {instanceCause} from './calls.js';
 import {checkReason} from './checks.js';
 import {lastServingWarning} from './drains.js';
 import {shortName} from './dubbo.js';
+import {instanceReport} from './instance-report.js';
 import {editedMetadata, metadata, metadataField, metadataParam} from './metadata.js';
 import {adjust, disable, enable, waitingOverrides, weightField} from './overrides.js';
 import {sickness} from './sickness.js';
@@ -152,6 +153,7 @@ function registration(row, changes) {
 export function register(service) {
   propose({
     title: () => t('registerInstance'),
+    report: (_, {ip, port}) => instanceReport('done.register', {service, ip: ip?.trim(), port}),
     subject: ({ip, port}) => [service.serviceName, joinAddress({ip, port})].join(' '),
     need: permission('operate', service),
     fields: [
@@ -190,6 +192,7 @@ function edit(row) {
   propose({
     ...common(row),
     title: () => t('save'),
+    report: () => instanceReport('done.editInstance', row),
     fields: [weightField(registered?.weight), metadataField(registered?.metadata)],
     effect: ({weight}) => [
       // The weight of an override would still win.
@@ -213,6 +216,7 @@ function remove(row) {
   propose({
     ...common(row),
     title: () => t('remove'),
+    report: () => instanceReport('done.removeInstance', row),
     dangerous: true,
     effect: () => [
       lastServingWarning(row),

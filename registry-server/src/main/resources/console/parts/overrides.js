@@ -12,6 +12,7 @@ import {may, onlyVisible} from '../rights.js';
 import {t, term, time} from '../text.js';
 import {addressLink, button, failed, notice, pager, permission, table} from '../ui.js';
 import {allServingWarning, drain, lastServingWarning} from './drains.js';
+import {instanceReport} from './instance-report.js';
 import {editedMetadata, metadata, metadataField, metadataParam} from './metadata.js';
 
 /**
@@ -121,6 +122,7 @@ export async function disable(row) {
   const others = await otherServices(row);
   return proposeOverrides(row, ({address, incarnation}) => ({
     title: () => t('disable'),
+    report: () => instanceReport('done.disable', row),
     dangerous: true,
     fields: [expiresField(address)],
     effect: ({expiresAfterSeconds}) => [
@@ -169,6 +171,7 @@ export const enable = row =>
     const outvotes = !(address?.enabled || (service?.enabled ?? row.registered?.enabled ?? true));
     return {
       title: () => t('enable'),
+      report: () => instanceReport('done.enable', row),
       effect: () => `${t('enableEffect')} ${outvotes ? t('untilUnregistered') : ''}`,
       changes: () => ({
         ...(address?.enabled === false ? {address: {enabled: undefined}} : {}),
@@ -204,6 +207,7 @@ export const adjust = row =>
     }
     return {
       title: () => t('save'),
+      report: () => instanceReport('done.editInstance', row),
       fields: [
         weightField(incarnation?.weight ?? address?.weight ?? weight),
         expires,
@@ -265,6 +269,7 @@ export function overrideTable(service, page) {
   const end = ({scope, ip, port, clusterName}) =>
     proposeOverrides({service, ip, port, clusterName}, () => ({
       title: () => t('endOverride'),
+      report: () => instanceReport('done.endOverride', {service, ip, port}),
       effect: () => t('endOverrideEffect'),
       changes: () => ({[scope]: patchParams()}),
     }));

@@ -56,6 +56,7 @@ export function createService(named) {
   ]);
   propose({
     title: () => t('createService'),
+    report: (_, values) => t('done.createService', service(values).serviceName),
     subject: values => service(values).serviceName,
     need: t('operateThere'),
     allowed: values =>
@@ -137,6 +138,7 @@ async function editService({summary: {service}, protectThreshold}) {
   const call = values => ({method: 'PUT', path: PATH, params: {...service, ...settingParams(values), selector}});
   propose({
     title: () => t('save'),
+    report: () => t('done.editService', service.serviceName),
     subject: service.serviceName,
     need: permission('operate', service),
     fields: [thresholdField(threshold), pairs],
@@ -155,6 +157,7 @@ async function editService({summary: {service}, protectThreshold}) {
 export function deleteService(service) {
   propose({
     title: () => t('deleteService'),
+    report: () => t('done.deleteService', service.serviceName),
     subject: service.serviceName,
     need: permission('operate', service),
     dangerous: true,

@@ -53,6 +53,7 @@ async function create(username) {
   const terms = [7, 30, 90, 365].map(days => String(days * DAY_SECONDS));
   propose({
     title: () => t('createToken'),
+    report: ({data}) => t('done.createToken', data.name, data.username),
     subject: values => `${values.name} (${username ?? values.username})`.trim(),
     need: t('passwordLogin'),
     fields: [
@@ -103,6 +104,7 @@ function showOnce({name, username, token}) {
 function revoke({id, username, name}) {
   propose({
     title: () => t('revokeToken'),
+    report: () => t('done.revokeToken', name, username),
     subject: `${name} (${username})`,
     need: t('passwordLogin'),
     dangerous: true,

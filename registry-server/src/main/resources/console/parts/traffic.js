@@ -79,6 +79,7 @@ async function editRule(scope, subject, exists = true) {
   const isNearby = values => values.nearby === 'true';
   propose({
     title: () => t(scope.serviceName ? 'setRule' : 'setDefaultRule'),
+    report: () => t(scope.serviceName ? 'done.setRule' : 'done.setDefaultRule', subject),
     subject,
     need: permission('operate', scope),
     fields: [
@@ -122,6 +123,8 @@ export function removeRule(rule) {
   const scope = {namespaceId, groupName, serviceName};
   propose({
     title: () => t('removeRule'),
+    report: () =>
+      t(serviceName ? 'done.removeRule' : 'done.removeDefaultRule', serviceName ?? namespaceName(namespaceId)),
     subject: serviceName ?? namespaceName(namespaceId),
     need: permission('operate', scope),
     effect: () => t(serviceName ? 'removeRuleEffect' : 'removeDefaultRuleEffect'),
@@ -209,6 +212,7 @@ async function editZone(named, zone) {
   const replaced = values => seen?.find(each => each.name === nameOf(values));
   propose({
     title: () => t(named ? 'save' : 'addZone'),
+    report: (_, values) => t(named ? 'done.editZone' : 'done.addZone', nameOf(values)),
     subject: nameOf,
     need: permission('operate'),
     fields: [
@@ -236,6 +240,7 @@ function removeZone(zone) {
   }
   propose({
     title: () => t('remove'),
+    report: () => t('done.removeZone', zone.name),
     subject: () => t('zoneNamed', zone.name),
     need: permission('operate'),
     dangerous: true,

@@ -58,6 +58,7 @@ export function users() {
     ),
     tools(() => ({
       title: () => t('createUser'),
+      report: (_, {username = ''}) => t('done.createUser', username),
       subject: ({username}) => username,
       fields: [{name: 'username', label: t('user')}, ...passwordFields()],
       effect: values => [t('createUserEffect'), mismatch(values)],
@@ -124,6 +125,7 @@ export function roles() {
     ),
     tools(() => ({
       title: () => t('createRole'),
+      report: (_, {role = ''}) => t('done.createRole', role),
       subject: ({role}) => role,
       fields: [{name: 'role', label: t('role')}],
       effect: () => t('createRoleEffect'),
@@ -202,6 +204,7 @@ async function giveRole({username, roles}) {
   if (!offered.length) return announce(() => t('roleFirst'));
   propose({
     title: () => t('giveRole'),
+    report: (_, {role = ''}) => t('done.giveRole', username, role),
     subject: ({role}) => `${role} (${username})`.trim(),
     need: need(),
     // The widest role is never the default.
@@ -224,6 +227,7 @@ async function giveRole({username, roles}) {
 function keep(role) {
   propose({
     title: () => t('keepRole'),
+    report: () => t('done.keepRole', role),
     subject: role,
     need: need(),
     effect: () => t('createRoleEffect'),
@@ -236,6 +240,7 @@ function passwordButton({username, source}) {
   const change = () =>
     propose({
       title: () => t('changePassword'),
+      report: () => t('done.changePassword', username),
       subject: username,
       need: t('passwordLogin'),
       fields: passwordFields(),

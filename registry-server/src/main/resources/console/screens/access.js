@@ -124,6 +124,7 @@ async function grant({denial: {user, action, resource}, roles}) {
       ...common,
       fields: [{name: 'role', label: t('role'), value: roles[0], options: roles.map(role => [role, role])}],
       effect: ({role = ''}) => t('grantEffect', role, action, resource),
+      report: (_, {role = ''}) => t('done.grantToRole', role, action, resource),
       calls: ({role}) => permit('POST', role),
       undo: ({role}) => permit('DELETE', role),
     });
@@ -141,6 +142,7 @@ async function grant({denial: {user, action, resource}, roles}) {
       effect: ({role = ''}) =>
         exists({role}) ? notice('warn', t('roleTaken', role, user)) : t('grantInNewRole', user, role, action, resource),
       ready: values => !exists(values),
+      report: (_, {role = ''}) => t('done.grantInNewRole', user, role, action, resource),
       calls: ({role}) => [
         {method: 'POST', path: 'auth/role/definition', params: {role, onlyNew: true}},
         permit('POST', role),
@@ -155,6 +157,7 @@ function keys() {
   const rotate = () =>
     propose({
       title: () => t('rotate'),
+      report: (_, {keep}) => t(keep === 'true' ? 'done.rotate' : 'done.rotateAndEnd'),
       need: need(),
       fields: [
         {

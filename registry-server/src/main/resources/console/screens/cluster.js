@@ -192,6 +192,7 @@ function comparison(service) {
 function repair(service) {
   propose({
     title: () => t('repair'),
+    report: () => t('done.repair', service.serviceName),
     subject: service.serviceName,
     need: permission('operate', service),
     effect: () => t('repairEffect'),
@@ -203,6 +204,7 @@ function repair(service) {
 function add() {
   propose({
     title: () => t('addMember'),
+    report: (_, {address = ''}) => t('done.addMember', address),
     subject: ({address}) => address,
     need: t('administrator'),
     fields: [{name: 'address', label: t('hostAndPort')}],
@@ -215,6 +217,7 @@ function add() {
 function remove({id, address}, left) {
   propose({
     title: () => t('remove'),
+    report: () => t('done.removeMember', address),
     subject: address,
     need: t('administrator'),
     dangerous: true,

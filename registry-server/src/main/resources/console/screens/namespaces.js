@@ -105,6 +105,8 @@ function create(unnamed) {
   const id = {name: 'namespaceId', label: t('namespaces.id'), hint: t('namespaces.idHint'), optional: true};
   propose({
     title: () => t(unnamed ? 'namespaces.giveName' : 'namespaces.create'),
+    report: (_, {name = ''}) =>
+      unnamed ? t('done.renameNamespace', unnamed.namespaceId, name) : t('done.createNamespace', name),
     subject: values => unnamed?.namespaceId ?? values.name,
     need: t('administrator'),
     fields: unnamed ? [name, description] : [name, id, description],
@@ -127,6 +129,8 @@ const guard = ({namespaceId, name, description}) => ({
 function rename(row) {
   propose({
     title: () => t('namespaces.rename'),
+    report: (_, {name = ''}) =>
+      name === row.name ? t('done.editNamespace', name) : t('done.renameNamespace', row.name, name),
     subject: row.name,
     need: t('administrator'),
     fields: fields(row),
@@ -170,6 +174,7 @@ function remove(row) {
   const free = () => !obstacles(namespaceId).length;
   propose({
     title: () => t('entries.delete'),
+    report: () => t('done.deleteNamespace', row.name),
     subject: row.name,
     need: t('administrator'),
     dangerous: true,

@@ -98,6 +98,7 @@ function instancesView({summary, instances, reachProtectionThreshold}) {
 function letGo(service) {
   propose({
     title: () => t('letGo'),
+    report: () => t('done.letGo', service.serviceName),
     subject: service.serviceName,
     need: permission('operate', service),
     dangerous: true,

@@ -42,7 +42,7 @@ class BalancedClusterIT extends BrowserSuite {
             cluster.nodes().forEach(AdminApi::of);
             tab.logIn("nacos", Administrator.PASSWORD).click("New namespace");
             tab.page().locator("dialog input").first().fill("Staging");
-            tab.confirm().sees("Done: Create namespace Staging").click("Rename");
+            tab.confirm().sees("The namespace Staging was created.").click("Rename");
             tab.page().locator("dialog input").first().fill("Trial");
             tab.confirm()
                     .seesRow("Trial", "Rename")

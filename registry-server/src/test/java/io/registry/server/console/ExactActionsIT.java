@@ -114,7 +114,7 @@ class ExactActionsIT extends BrowserSuite {
         tab.go("service?namespaceId=ending&serviceName=idle&tab=settings").click("Delete service");
         assertThat(tab.page().locator("dialog")).containsText("traffic rule");
         tab.checkInBothLanguages("delete-service", "流量规则，无法撤销");
-        tab.confirm().sees("Done");
+        tab.confirm().sees("The service idle was deleted.");
         api.call("DELETE", "admin/core/namespace?namespaceId=ending");
     }
 
@@ -180,7 +180,7 @@ class ExactActionsIT extends BrowserSuite {
         tab.page().locator("dialog textarea").fill("Host: db.local");
         tab.confirm().sees("may not send the header Host").checkInBothLanguages("check", "不能发送请求头 Host");
         tab.page().locator("dialog textarea").fill("X-Key: 1");
-        tab.confirm().sees("Done");
+        tab.confirm().sees("The health check of the cluster DEFAULT of");
     }
 
     private Locator field(String label) {

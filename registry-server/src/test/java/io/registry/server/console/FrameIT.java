@@ -75,7 +75,7 @@ class FrameIT extends BrowserSuite {
         assertThat(page.locator("dialog[open] .tools button")).hasText(new String[] {"Rename"});
         tab.checkAccessibility("en-waiting");
         write.resume();
-        tab.sees("Done: Rename slow").inChinese(() -> tab.sees("已完成：重命名 slow"));
+        tab.sees("The namespace slow was renamed to").inChinese(() -> tab.sees("命名空间 slow 已重命名为"));
 
         tab.click("Undo");
         Route undo = next(held);
@@ -83,7 +83,7 @@ class FrameIT extends BrowserSuite {
         undo.fulfill(new Route.FulfillOptions()
                 .setResponse(undo.fetch())
                 .setBody("{\"code\":0,\"data\":true,\"unreachable\":[\"127.0.0.9:1\"]}"));
-        tab.sees("Undone: Rename slow").sees("No answer from 127.0.0.9:1").checkAccessibility("en-undone");
+        tab.sees("Undone: The namespace slow was renamed to").sees("No answer from 127.0.0.9:1").checkAccessibility("en-undone");
         api.await(NAMESPACE + "?namespaceId=slow", "namespaceShowName", "slow");
     }
 
@@ -99,7 +99,7 @@ class FrameIT extends BrowserSuite {
         assertThat(page.locator(".toast progress")).isVisible();
         write.resume();
 
-        tab.sees("Done: Delete left");
+        tab.sees("The namespace left was deleted.");
         assertThat(page.url()).endsWith("#/history?namespaceId=left");
     }
 
@@ -117,7 +117,7 @@ class FrameIT extends BrowserSuite {
 
     @Test
     void theMessageCoversNoButtonOfTheEditor() {
-        namespace("covering").click("Rename").confirm().sees("Done");
+        namespace("covering").click("Rename").confirm().sees("The description of the namespace covering was saved.");
         page.locator(".toast").hover();
         tab.go("edit").page().locator(".ace_line").first().waitFor();
         page.mouse().wheel(0, 5000);
@@ -141,9 +141,9 @@ class FrameIT extends BrowserSuite {
         tab.sees("Its default traffic rule must be removed first").checkAccessibility("en-obstacle");
         assertThat(page.locator("dialog .tools .danger")).isDisabled();
         api.exchange("DELETE", NAMESPACE + "?namespaceId=shared").expect(400);
-        tab.click("Remove rule").confirm().sees("Done: Remove rule shared");
+        tab.click("Remove rule").confirm().sees("The default traffic rule of the namespace shared was removed.");
 
-        tab.click("Delete").confirm().sees("Done: Delete shared").click("Undo").sees("Undone: Delete shared");
+        tab.click("Delete").confirm().sees("The namespace shared was deleted.").click("Undo").sees("Undone: The namespace shared was deleted.");
         tab.seesRow("shared", "second");
     }
 
@@ -152,7 +152,7 @@ class FrameIT extends BrowserSuite {
         api.reader("dev-readers", "all:*:*");
         tab.go("access?tab=roles&search=dev").click("Create");
         field("Role").fill("dev");
-        tab.confirm().sees("Done: Create role dev").click("Create");
+        tab.confirm().sees("The role dev was created.").click("Create");
         field("Role").fill("dev-readers");
         tab.confirm()
                 .sees("The role dev-readers exists already")
@@ -175,7 +175,7 @@ class FrameIT extends BrowserSuite {
         assertThat(tab.sees("The two passwords differ").page().locator("dialog .primary"))
                 .isDisabled();
         page.locator("dialog [type=password]").last().fill("long-enough");
-        tab.confirm().sees("Done: Create user rita");
+        tab.confirm().sees("The user rita was created.");
         server.http().login("rita", "long-enough");
         api.get("auth/role/search")
                 .valueStream()

@@ -73,7 +73,7 @@ class NamingResultsIT extends BrowserSuite {
                     .click("Edit");
             field("Weight").fill("0.2");
             field("Value 1").fill("canary");
-            tab.confirm().sees("Done: Save tuned 127.82.0.1:8080").seesRow("127.82.0.1", "0.2");
+            tab.confirm().sees("The instance 127.82.0.1:8080 of tuned was changed.").seesRow("127.82.0.1", "0.2");
         }
         tab.go("history?serviceName=tuned").seesRow("Override ended", "Its instance stayed unregistered");
 
@@ -129,7 +129,7 @@ class NamingResultsIT extends BrowserSuite {
         tab.confirm().sees("Nothing was saved").click("Cancel").seesRow("shared", "127.91.2.0/24");
 
         tab.row("shared").getByText("Remove").click();
-        tab.confirm().sees("Done: Remove Zone shared");
+        tab.confirm().sees("The zone shared was removed.");
         api.call("PUT", zone + "127.91.3.0/24");
 
         tab.click("Undo").sees("Nothing was saved").seesRow("shared", "127.91.3.0/24");
@@ -141,10 +141,10 @@ class NamingResultsIT extends BrowserSuite {
 
         tab.go("service?serviceName=plain&tab=settings").click("Edit");
         field("Protection threshold (%)").fill("50");
-        tab.confirm().sees("Done: Save plain");
+        tab.confirm().sees("The settings of plain were saved.");
         assertThat(tab.page().locator(".toast")).not().containsText("Undo");
 
-        tab.click("Instances").click("Remove").confirm().sees("Done: Remove plain 127.84.0.1:80");
+        tab.click("Instances").click("Remove").confirm().sees("The instance 127.84.0.1:80 was removed from plain.");
         assertThat(tab.page().locator(".toast")).not().containsText("Undo");
     }
 
@@ -172,7 +172,7 @@ class NamingResultsIT extends BrowserSuite {
         try (Tab own = chromium.open(server, "en", "services?login=true")) {
             own.logIn("acts", "acts").seesRow("seen", "TEAM").click("Create service");
             own.page().locator("dialog input").first().fill("made");
-            own.confirm().sees("Done: Create service made");
+            own.confirm().sees("The service made was created.");
             api.await("admin/ns/catalog?namespaceId=dev&search=made", "groupName", "TEAM");
             assertThat(own.click("Traffic").sees("Set rule").page().locator("main button:has-text('default')"))
                     .hasCount(0);
@@ -240,7 +240,7 @@ class NamingResultsIT extends BrowserSuite {
         tab.click("Add key");
         field("Key 1").fill(" owner ");
         field("Value 1").fill("dba team, a=b");
-        tab.confirm().sees("Done: Create service");
+        tab.confirm().sees("was created.");
         check("owned", "{\"type\":\"HTTP\",\"path\":\"/ready?key=hush\",\"headers\":\"X-Key:hush\"}");
 
         tab.go("history?serviceName=owned").sees("Metadata: {\"owner\":\"dba team, a=b\"}");

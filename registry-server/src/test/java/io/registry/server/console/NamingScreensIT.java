@@ -93,7 +93,7 @@ class NamingScreensIT extends BrowserSuite {
         tab.checkAccessibility("en-register");
         tab.confirm().seesRow("127.7.0.1", "Connection refused").click("Edit");
         field("Weight").fill("3");
-        tab.confirm().sees("Done: Save");
+        tab.confirm().sees("was changed.");
         api.await("admin/ns/catalog/service?serviceName=db", "weight", "3.0", "3.0");
 
         tab.click("Connection refused").seesRow("127.7.0.1", "Failed").checkAccessibility("en-checks");
@@ -107,7 +107,7 @@ class NamingScreensIT extends BrowserSuite {
 
         tab.click("Settings").sees("owner=dba").sees("Only a service without").checkAccessibility("en-settings");
         tab.click("Instances").click("Remove").confirm().seesRow("127.7.0.1", "Gone");
-        tab.click("Settings").click("Delete service").confirm().sees("Done: Delete service");
+        tab.click("Settings").click("Delete service").confirm().sees("was deleted.");
         api.await("admin/ns/catalog?search=db", "serviceName");
     }
 
@@ -248,7 +248,7 @@ class NamingScreensIT extends BrowserSuite {
             tab.go("now?all=true").sees("vanished has lost all its instances");
             tab.go("services?state=down").seesRow("vanished", "Down").click("vanished");
             tab.sees("No instance has served since").checkAccessibility("en-outage");
-            tab.click("Delete service").confirm().sees("Done: Delete service");
+            tab.click("Delete service").confirm().sees("was deleted.");
 
             api.await("admin/ns/catalog?search=vanished", "serviceName");
             tab.page().waitForCondition(() -> tab.page().locator(".toast").count() == 0);
@@ -296,7 +296,7 @@ class NamingScreensIT extends BrowserSuite {
         tab.confirm();
         assertThat(field("Key 2")).hasJSProperty("validationMessage", "This key occurs twice.");
         tab.page().getByLabel("Remove key a").first().click();
-        tab.confirm().sees("a=2").sees("Done: Save");
+        tab.confirm().sees("a=2").sees("were saved.");
 
         api.await(service, "protectThreshold", "0.55");
         api.await(service, "expression", "CONSUMER.label.x");
@@ -370,7 +370,7 @@ class NamingScreensIT extends BrowserSuite {
             tab.click("Add key").page().keyboard().type("canary");
             field("Value 2").fill("yes");
             tab.checkAccessibility("en-edit-instance");
-            tab.confirm().seesRow("127.0.3.1", "canary=yes").sees("Done: Save");
+            tab.confirm().seesRow("127.0.3.1", "canary=yes").sees("was changed.");
             assertThat(api.get("admin/ns/override/list?serviceName=edited").toString())
                     .contains("\"metadata\":{\"canary\":\"yes\"}")
                     .doesNotContain("weight", "expiresAtMillis");
