@@ -44,7 +44,7 @@ import {button, command, failed, notice} from './ui.js';
  * @property {(values: Values) => boolean} [allowed] The same, and the dialog names the permission.
  * @property {Afterwards<unknown>} [done] Runs after success.
  * @property {Afterwards<string | undefined>} [next] The link to follow then, unless the user has gone elsewhere.
- * @property {Afterwards<string | [string, ...unknown[]]>} [report] The sentence that says what was done, perhaps followed
+ * @property {Afterwards<string | undefined | unknown[]>} report The sentence that says what was done, perhaps followed
  *   by links. The messages of an undo repeat the sentence, without the links.
  * @property {Afterwards<unknown>} [warning] Replaces it, if the result is not the one that was wanted.
  * @property {(values: Values) => Promise<{groupName: string, dataId: string}[] | undefined>} [reread] After a
@@ -353,8 +353,8 @@ function announceDone(action, values, {result, results}, after) {
   const {undo, need} = action;
   const undoable = undo && !after?.failure && action.undoable?.(result, values) !== false;
   const offer = () => (undoable ? button(t('undo'), revert) : nothing);
-  const report = () => [action.report?.(result, values, results) ?? t('done', ...words(action, values))].flat();
-  const sentence = () => (action.report ? String(report()[0]) : words(action, values).join(' '));
+  const report = () => [action.report(result, values, results)].flat();
+  const sentence = () => String(report()[0]);
   let uncertain = false;
 
   async function revert() {

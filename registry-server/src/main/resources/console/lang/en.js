@@ -116,7 +116,6 @@ const texts = {
   'error.changed-since-attempt': 'This has changed, perhaps by your earlier attempt. Look at it before you try again.',
   undoing: 'To undo: {0}',
   undone: 'Undone: {0}',
-  done: 'Done: {0} {1}',
   expires: 'Expires',
   minutes: 'in {0} min',
   hours: 'in {0} h',

@@ -116,7 +116,6 @@ const texts = {
   'error.changed-since-attempt': '内容已改变，可能正是你上一次操作的结果。请先查看，再决定是否重试。',
   undoing: '要撤销的操作：{0}',
   undone: '以下操作已撤销：{0}',
-  done: '已完成：{0} {1}',
   expires: '到期',
   minutes: '{0} 分钟后',
   hours: '{0} 小时后',
