@@ -55,6 +55,9 @@
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
+    <!-- With javac's default, the JVM generates classes when it first runs a concatenation. Libraries set "inline", and spare
+         applications that at each start. -->
+    <string.concatenation>indyWithConstants</string.concatenation>
 
     <!-- The Java client caches its lists in the home directory. -->
     <test.jvm-options>${test.agent} ${test.permissions} -Duser.home=target/home -XX:+EnableDynamicAgentLoading -XX:+UseSerialGC -Xms384m -Xmn192m ${test.extensions}</test.jvm-options>
@@ -454,6 +457,7 @@
             <!-- path: a module without classes yet is no reason to stop. -->
             <arg>-Xlint:all,-processing,-serial,-path</arg>
             <arg>-Werror</arg>
+            <arg>-XDstringConcat=${string.concatenation}</arg>
           </compilerArgs>
         </configuration>
       </plugin>

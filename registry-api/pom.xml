@@ -13,6 +13,10 @@
   <name>registry-api</name>
   <description>The interfaces, model and exceptions of the Java client for Registry, a service registry and configuration store</description>
 
+  <properties>
+    <string.concatenation>inline</string.concatenation>
+  </properties>
+
   <build>
     <pluginManagement>
       <plugins>

@@ -14,6 +14,7 @@
   <description>A Java client for service discovery and configuration, for Registry and Nacos</description>
 
   <properties>
+    <string.concatenation>inline</string.concatenation>
     <forkCount>${client.forks}</forkCount>
     <!-- Starts the longest classes early, so that the forks end together. -->
     <surefire.runOrder>reversealphabetical</surefire.runOrder>

@@ -13,6 +13,10 @@
   <name>registry-proto</name>
   <description>The messages of the Nacos protocols and their encoding, which Registry's server and Java client share</description>
 
+  <properties>
+    <string.concatenation>inline</string.concatenation>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.registry</groupId>

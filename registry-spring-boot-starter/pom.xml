@@ -13,6 +13,10 @@
   <name>registry-spring-boot-starter</name>
   <description>A Spring Boot starter for registration, discovery and configuration with Registry</description>
 
+  <properties>
+    <string.concatenation>inline</string.concatenation>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.registry</groupId>

@@ -2,7 +2,9 @@ package io.registry.client.runtime;
 
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.shaded.io.netty.buffer.UnpooledByteBufAllocator;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
+import io.grpc.netty.shaded.io.netty.channel.PreferHeapByteBufAllocator;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.registry.api.text.Hosts;
@@ -64,7 +66,11 @@ final class Sockets implements Network {
     public ManagedChannel channel(InetSocketAddress address, @Nullable SslContext tls, String authority) {
         NettyChannelBuilder builder = NettyChannelBuilder.forAddress(Hosts.forUri(address));
         if (tls == null) {
-            builder.usePlaintext();
+            // Netty's pools set up the flight recorder, at over a tenth of the cost of a client's start. OpenSSL needs
+            // them, since it takes only direct buffers.
+            builder.usePlaintext()
+                    .withOption(
+                            ChannelOption.ALLOCATOR, new PreferHeapByteBufAllocator(UnpooledByteBufAllocator.DEFAULT));
         } else if (authority.contains("_")) {
             throw new IllegalArgumentException(
                     "serverAddr: " + authority + " (expected: with TLS, a host name without underscores)");
