@@ -1,6 +1,6 @@
 // The frame around the screens. Each screen is a module that loads on first use and exports `view`.
 import {setClock} from './clock.js';
-import {joined, sentence} from './errors.js';
+import {joined, plainSentence} from './errors.js';
 import {icon} from './icons.js';
 import {html, keyed, nothing, render} from './lit.js';
 import {
@@ -148,7 +148,7 @@ function land() {
 
 function lossText() {
   const cause = lossCause();
-  return cause ? joined([sentence(cause), t('perhapsOutdated')]) : t('stale');
+  return cause ? joined([plainSentence(cause), t('perhapsOutdated')]) : t('stale');
 }
 
 function closed() {

@@ -1,4 +1,5 @@
 // The server's rules for names, so that a form can tell a mistake while it is typed. Each is named like its error.
+import {joined} from './errors.js';
 import {t, term} from './text.js';
 
 /** What Java counts as white space or a control character. */
@@ -24,7 +25,7 @@ const RULES = {
     URL.canParse(`http://[${host.replace(/^\[(.*)\]$/, '$1').replace(/%[\w.~-]+$/, '')}]`),
 };
 
-/** @typedef {keyof typeof RULES} Rule */
+/** @typedef {keyof typeof RULES | `${keyof typeof RULES}*`} Rule With a star, that of a pattern of such names. */
 
 /** A field that is named like one of these parameters has its rule. @type {Record<string, Rule>} */
 const PARAMETERS = {
@@ -47,5 +48,8 @@ const PARAMETERS = {
 export function mistake({name, rule = PARAMETERS[name], optional}, value = '') {
   if (!rule || !value) return '';
   if (!value.trim()) return optional ? '' : t('onlyBlanks');
-  return RULES[rule](value.trim()) ? '' : term('error', rule);
+  const plain = /** @type {keyof typeof RULES} */ (rule.replace('*', ''));
+  const isPattern = plain !== rule;
+  const example = isPattern ? value.replaceAll('*', 'x') : value;
+  return RULES[plain](example.trim()) ? '' : joined([term('error', plain), isPattern && t('starHint')]);
 }

@@ -82,6 +82,7 @@ export async function grantTo(role) {
   if (!roles) return;
   if (!roles.length) return announce(() => t('roleFirst'));
   const ids = namespaces().map(({id}) => id);
+  const named = {name: 'name', label: t('serviceOrDataId'), value: '*', hint: t('starHint')};
   /** @type {Field[]} */
   const fields = [
     {name: 'role', label: t('role'), value: roles.find(each => each === role), options: choices(roles)},
@@ -95,7 +96,7 @@ export async function grantTo(role) {
         [OTHER, t('anotherNamespaceId')],
       ],
     },
-    {name: 'id', label: t('idOrPattern'), when: values => values.namespace === OTHER},
+    {name: 'id', label: t('idOrPattern'), rule: 'namespace-id*', when: values => values.namespace === OTHER},
     {
       name: 'area',
       label: t('covers'),
@@ -110,12 +111,13 @@ export async function grantTo(role) {
       label: t('allows'),
       options: choices(['r', 'register,discover', 'rw', 'register', 'operate'], each => term('action', each)),
     },
-    {name: 'group', label: t('group'), value: '*', hint: t('starHint')},
-    {name: 'name', label: t('serviceOrDataId'), value: '*', hint: t('starHint')},
+    {name: 'group', label: t('group'), value: '*', rule: 'group-name*', hint: t('starHint')},
+    {...named, rule: 'service-name*', when: values => values.area !== 'config/'},
+    {...named, rule: 'data-id*', when: values => values.area === 'config/'},
   ];
   /** Without a type, a slash in the name would end one. @param {Values} values */
-  const resource = ({namespace, id, group, area, name}) =>
-    `${id ?? namespace}:${group}:${area || (name?.includes('/') ? '*/' : '')}${name}`;
+  const resource = ({namespace, id, group = '', area, name = ''}) =>
+    `${id?.trim() ?? namespace}:${group.trim()}:${area || (name.includes('/') ? '*/' : '')}${name.trim()}`;
   propose({
     title: () => t('grant'),
     subject: values => `${values.role} ${resource(values)}`,
@@ -123,7 +125,7 @@ export async function grantTo(role) {
     fields,
     effect: values => [
       html`<p>${t('grantEffect', values.role ?? '', term('action', values.action), resource(values))}</p>`,
-      values.id && isUnknown(values.id) ? notice('warn', t('noNamespaceHasId', values.id)) : nothing,
+      values.id && isUnknown(values.id.trim()) ? notice('warn', t('noNamespaceHasId', values.id)) : nothing,
     ],
     calls: values => ({
       method: 'POST',

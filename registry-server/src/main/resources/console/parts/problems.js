@@ -1,12 +1,12 @@
 // The problems of the cluster, one row each.
 /** @import {Problem} from '../types.js' */
-import {detail, joined} from '../errors.js';
+import {detail, folds, joined, quoted} from '../errors.js';
 import {html, nothing, repeat} from '../lit.js';
 import {namespaceName} from '../namespaces.js';
 import {link} from '../route.js';
 import {t, term, time} from '../text.js';
 import {ago, icon, linkButton} from '../ui.js';
-import {callName, denialCause} from './calls.js';
+import {callName} from './calls.js';
 
 /** @type {Record<string, [import('../ui.js').Tone, import('../icons.js').IconName]>} */
 const LOOKS = {critical: ['bad', 'critical'], warning: ['warn', 'warning']};
@@ -32,7 +32,7 @@ function row(problem) {
         <span lang=${lang}>${text}</span> ${icon('next')}
       </summary>
       <p><strong>${t('advice')}</strong> <span lang=${lang}>${advice}</span></p>
-      ${cause && html`<p><small>${detail(cause)}</small></p>`}
+      ${cause && html`<p>${folds() ? detail(cause) : html`<small>${quoted(cause)}</small>`}</p>`}
     </details>
     ${problem.sinceMillis ? ago(problem.sinceMillis) : nothing} ${linkButton(t('show'), target(problem))}
   </li>`;
@@ -46,6 +46,7 @@ function sentences({kind, reason, subject, text, advice, values = {}}) {
     .filter(Boolean)
     .join(' / ');
   const client = values.clientName && t('clientAt', values.clientName, values.clientAddress ?? '');
+  const denial = term('denial', values.denial, '');
   /** @type {Record<string, string | undefined>} */
   const words = {
     ...values,
@@ -55,7 +56,7 @@ function sentences({kind, reason, subject, text, advice, values = {}}) {
     service: place ? `${serviceName} (${place})` : serviceName,
     addresses: Number(values.count) > addresses.split(', ').length ? t('andOthers', addresses) : addresses,
     action: callName(action),
-    cause: denialCause(values.denial, cause),
+    cause: denial || (folds() ? t('seeServersWords') : quoted(cause)),
     endsMillis: time(Number(endsMillis)),
   };
   /** @param {string} family */
@@ -70,7 +71,8 @@ function sentences({kind, reason, subject, text, advice, values = {}}) {
     omitted && t('moreOfKind', Number(omitted)),
   ];
   const steps = [values.holderLarge && t('holder.advice'), fill('advice')];
-  return {text: joined(parts), advice: joined(steps), lang: nothing, cause: kind === 'refused' ? '' : cause};
+  const told = denial || (kind === 'refused' && !folds());
+  return {text: joined(parts), advice: joined(steps), lang: nothing, cause: told ? '' : cause};
 }
 
 /** @param {Problem} problem */

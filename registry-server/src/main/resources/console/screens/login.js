@@ -35,7 +35,7 @@ export function view() {
 }
 
 /** @param {Failure} failed */
-const explain = failed => (byProvider && failed.status ? t('ssoFailed', sentence(failed)) : sentence(failed));
+const explain = failed => sentence(failed, text => (byProvider && failed.status ? t('ssoFailed', text) : text));
 
 /** @param {string} url */
 function leaveFor(url) {

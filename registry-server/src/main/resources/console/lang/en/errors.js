@@ -1,6 +1,8 @@
 // A sentence for each `ErrorCode` and each `Fault` of the server. {detail} stands for the server's own words.
 export default {
   errorDetail: 'Details: {0}',
+  serversWords: "The server's words",
+  seeServersWords: "see the server's words",
 
   // Changes of permissions
   permissionGranted: 'The role {0} now has "{1}" on {2}.',
@@ -83,6 +85,9 @@ export default {
   'error.dots-as-name': 'A data ID or a group cannot be "." or "..".',
 
   // The cluster
+  'error.starting': 'This member is starting, and does not have its data yet. Try again in a moment.',
+  'error.server-status':
+    'This member has the status {status}, in which it does not serve this. Try again later, or use another member.',
   'error.not-written':
     'The cluster takes no changes at present. It has no leader, because a majority of its members does not answer. Start them, and try again.',
   'error.maybe-written':

@@ -1,6 +1,8 @@
 // A sentence for each `ErrorCode` and each `Fault` of the server. {detail} stands for the server's own words.
 export default {
   errorDetail: '详细信息（服务器原文）：{0}',
+  serversWords: '服务器原文',
+  seeServersWords: '原因见服务器原文',
 
   // Changes of permissions
   permissionGranted: '已授予角色 {0} 对 {2} 的“{1}”权限。',
@@ -78,6 +80,8 @@ export default {
   'error.dots-as-name': 'Data ID 和分组不能是“.”或“..”。',
 
   // The cluster
+  'error.starting': '该节点正在启动，数据尚未就绪，请稍后重试。',
+  'error.server-status': '该节点的状态为 {status}，暂不处理该请求。请稍后重试或改用其他节点。',
   'error.not-written': '多数节点没有响应，集群当前没有 Leader，无法接受变更。请恢复这些节点后重试。',
   'error.maybe-written': '集群未能及时确认该变更，但它仍可能生效。请先确认结果，再决定是否重试。',
   'error.member-busy': '正在添加或移除另一个节点，请稍后重试。',

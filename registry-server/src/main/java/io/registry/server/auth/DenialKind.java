@@ -38,6 +38,6 @@ public enum DenialKind {
     }
 
     private static String withoutAdvice(String error) {
-        return error.split(" \\(expected", 2)[0];
+        return error.split(" \\((expected|missing)", 2)[0];
     }
 }

@@ -35,26 +35,29 @@ public final class NacosPaths {
     /** After an error Prometheus keeps its current targets. */
     private @Nullable Response prometheus(String method, String uri, String path) {
         return readiness.isStarting() || readiness.isBehind() || readiness.awaitsProviders()
-                ? Response.bare(503, refusal("STARTING"))
+                ? unavailable(false, "STARTING")
                 : null;
     }
 
     /** Clients then try another member, where listeners hear of changes. */
     private @Nullable Response configuration(String method, String uri, String path) {
-        if (readiness.phase() == Readiness.Phase.OUTSIDE) {
-            return unavailable(path, "DOWN").because(Fault.REMOVED_MEMBER.with());
-        }
-        return readiness.staleness().isBehind() ? unavailable(path, "DOWN") : data(method, uri, path);
+        boolean down = readiness.phase() == Readiness.Phase.OUTSIDE
+                || readiness.staleness().isBehind();
+        return down ? unavailable(path.startsWith("/v3/"), "DOWN") : data(method, uri, path);
     }
 
     private @Nullable Response data(String method, String uri, String path) {
-        return readiness.awaitsRestore() ? unavailable(path, "STARTING") : null;
+        return readiness.awaitsRestore() ? unavailable(path.startsWith("/v3/"), "STARTING") : null;
     }
 
-    private static Response unavailable(String path, String status) {
-        return path.startsWith("/v3/")
-                ? ResultBody.error(503, ResultBody.Code.SERVER_ERROR, refusal(status))
-                : Response.bare(503, refusal(status));
+    private Response unavailable(boolean inEnvelope, String status) {
+        String text = "server is " + status + "now, please try again later!";
+        Response response =
+                inEnvelope ? ResultBody.error(503, ResultBody.Code.SERVER_ERROR, text) : Response.bare(503, text);
+        if (readiness.phase() == Readiness.Phase.OUTSIDE) {
+            return response.because(Fault.REMOVED_MEMBER.with());
+        }
+        return response.because(status.equals("STARTING") ? Fault.STARTING.with() : Fault.SERVER_STATUS.with(status));
     }
 
     private @Nullable Response namingV1(String method, String uri, String path) {
@@ -65,17 +68,11 @@ public final class NacosPaths {
         if (limited != 0) {
             return Response.bare(limited, "");
         }
-        String closed = closed(method);
-        return closed == null ? null : Response.bare(503, closed);
+        return closed(false, method);
     }
 
     private @Nullable Response naming(String method, String uri, String path) {
-        String closed = setsSwitch(method, path) ? null : closed(method);
-        if (closed == null) {
-            return null;
-        }
-        Response refusal = ResultBody.error(503, ResultBody.Code.SERVER_ERROR, closed);
-        return readiness.phase() == Readiness.Phase.OUTSIDE ? refusal.because(Fault.REMOVED_MEMBER.with()) : refusal;
+        return setsSwitch(method, path) ? null : closed(true, method);
     }
 
     /** Always allowed; otherwise a disabled node could not be enabled again. */
@@ -83,8 +80,8 @@ public final class NacosPaths {
         return method.equals("PUT") && path.endsWith("/switches");
     }
 
-    /** Returns why the node's status forbids a method, or null. */
-    private @Nullable String closed(String method) {
+    /** Returns the refusal if the node's status forbids a method. */
+    private @Nullable Response closed(boolean inEnvelope, String method) {
         String status = readiness.statusForCalls();
         boolean open = switch (status) {
             case "UP" -> true;
@@ -92,11 +89,7 @@ public final class NacosPaths {
             case "WRITE_ONLY" -> !method.equals("GET");
             default -> false;
         };
-        return open ? null : refusal(status);
-    }
-
-    private static String refusal(String status) {
-        return "server is " + status + "now, please try again later!";
+        return open ? null : unavailable(inEnvelope, status);
     }
 
     /** Returns the status that an operator has set for a blocked path, or 0. */

@@ -1,7 +1,5 @@
 package io.registry.server.oidc;
 
-import io.registry.api.error.ErrorCode;
-import io.registry.api.error.RegistryException;
 import io.registry.server.auth.ExternalLogins;
 import io.registry.server.auth.Login;
 import io.registry.server.auth.Tokens;
@@ -96,7 +94,7 @@ public final class OidcFeature implements Feature {
                     "OIDC");
         }
         if (node.readiness().isStarting()) {
-            throw new RegistryException(ErrorCode.NOT_READY, "server is starting, please try again later!");
+            throw Fault.STARTING.error("server is starting, please try again later!");
         }
         return browsers;
     }

@@ -7,6 +7,7 @@ import com.microsoft.playwright.Locator;
 import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.Http;
+import io.registry.server.testkit.Ports;
 import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestServer;
 import java.io.IOException;
@@ -31,12 +32,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ErrorsIT extends BrowserSuite {
     private static final String SEND = """
             async ([method, path, query]) => {
-              const [{send}, {sentence}] = await Promise.all(['api', 'errors'].map(name => import(`./console/${name}.js`)));
+              const [{send}, {plainSentence}] = await Promise.all(['api', 'errors'].map(name => import(`./console/${name}.js`)));
               const {failure} = await send({method, path, params: Object.fromEntries(new URLSearchParams(query))});
-              return failure ? sentence(failure) : 'accepted';
+              return failure ? plainSentence(failure) : 'accepted';
             }""";
     private static final String FORM_ACCEPTS =
             "async ([rule, value]) => !(await import('./console/names.js')).mistake({name: '', rule}, value)";
+
+    private static final Pattern ENGLISH = Pattern.compile("[a-z]+ [a-z]+ [a-z]+ [a-z]+|authorization failed");
 
     private TestCluster cluster;
     private TestServer follower;
@@ -89,7 +92,9 @@ class ErrorsIT extends BrowserSuite {
             POST   | admin/cs/config?namespaceId=dev&groupName=G&dataId=a&content=2&casMd5=00000000000000000000000000000000 | 未保存：内容已被他人修改，或已存在。
             POST   | admin/core/cluster/member?address=a b                | 节点地址应为主机加 HTTP 端口，例如 10.0.0.4:8848。
             DELETE | admin/core/cluster/member?id=gone                    | gone 不是本集群的节点。
-            POST   | admin/cs/config/syntax?type=pdf&content=1           | 类型不能为“pdf”。详细信息（服务器原文）：Parameter 'type': pdf (expected: yaml, json, properties or xml)
+            POST   | admin/cs/config/syntax?type=pdf&content=1           | 类型不能为“pdf”。
+            PUT    | admin/ns/drain?ip=127.0.2,1                          | 请填写 IP 地址或主机名，不要带端口。
+            DELETE | admin/core/namespace?namespaceId=public              | 命名空间 public 不能修改，也不能删除。
             """)
     void aMistakeGetsASentence(String method, String call, String sentence) {
         assertThat(send(method, call)).isEqualTo(sentence);
@@ -131,6 +136,78 @@ class ErrorsIT extends BrowserSuite {
         tab.page().locator(".ace_content").click();
         tab.page().keyboard().insertText("version: @version@");
         tab.sees("以该字符开头的值需要加引号。");
+    }
+
+    @Test
+    void aGrantNamesAMistakeInAPatternAndTrimsIt() throws IOException {
+        Locator dialog =
+                tab.go("access?tab=permissions").click("^\\s*授权").page().locator("dialog");
+        Locator group = dialog.getByLabel("分组");
+        for (String mistake : List.of("订单", "A,B")) {
+            group.fill(mistake);
+            assertThat(dialog.locator(".mistake")).containsText("分组名最多 128 个字符");
+            assertThat(dialog.locator(".tools button").last()).isDisabled();
+        }
+        tab.checkAccessibility("zh-grant");
+
+        group.fill("PAY* ");
+        dialog.getByLabel("范围").selectOption("config/");
+        dialog.getByLabel("服务名或 Data ID").fill("a,b");
+        assertThat(dialog.locator(".mistake")).containsText("Data ID");
+        dialog.getByLabel("服务名或 Data ID").fill(" *.yaml");
+
+        assertThat(tab.confirm().page().locator(".toast"))
+                .containsText(Pattern.compile("已授予.*:PAY\\*:config/\\*\\.yaml 的"));
+    }
+
+    @Test
+    void aMistypedAddressOfConsumersGetsItsRule() throws IOException {
+        Locator alert = tab.go("consumers?ip=127.0.2,1").page().locator("main [role=alert]");
+
+        assertThat(alert).hasText("请填写 IP 地址或主机名，不要带端口。");
+        tab.checkAccessibility("zh-consumers");
+    }
+
+    @Test
+    void theServersWordsAreShownOnRequest() throws IOException {
+        tab.go("cluster").click("添加节点").page().locator("dialog input").fill("127.0.0.1:" + Ports.free());
+        Locator alert = tab.confirm().page().locator("dialog [role=alert]");
+
+        assertChinese(alert, "没有响应");
+        tab.checkAccessibility("zh-add-member");
+        alert.getByText("服务器原文").click();
+        assertThat(alert.innerText()).containsPattern(ENGLISH);
+        tab.checkAccessibility("zh-add-member-original");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"STARTING, 该节点正在启动", "WRITE_ONLY, 该节点的状态为 WRITE_ONLY"})
+    void aMemberThatDoesNotServeSaysWhy(String status, String sentence) {
+        String set = "admin/ns/ops/switches?debug=true&entry=overriddenServerStatus&value=";
+        api.call("PUT", set + status);
+        try {
+            assertThat(send("GET", "admin/ns/service/list?pageNo=1")).startsWith(sentence);
+        } finally {
+            api.call("PUT", set + "null");
+        }
+    }
+
+    @Test
+    void aDenialByAHandlerIsListedWithWhatIsMissing() throws IOException {
+        try (Tab other = chromium.open(follower, "zh-CN", "access")) {
+            other.logIn("rita", "rita").sees("rita");
+            assertThat(other.page().evaluate(SEND, List.of("GET", "auth/account", "username=nacos")))
+                    .isEqualTo("你没有执行该操作的权限。");
+        }
+
+        assertChinese(tab.go("access").row("rita 没有管理员角色"), "缺少权限");
+        tab.checkAccessibility("zh-denied");
+    }
+
+    /** Awaits the text first. What is folded away does not count. */
+    private static void assertChinese(Locator place, String text) {
+        assertThat(place).containsText(text);
+        assertThat(place.innerText()).doesNotContainPattern(ENGLISH);
     }
 
     @Test
@@ -219,6 +296,44 @@ class ErrorsIT extends BrowserSuite {
             return !said[0].equals("用户名或密码错误。");
         });
         assertThat(said[0]).matches("登录失败次数过多，请在 \\d+ 秒后重试。");
+    }
+
+    @Test
+    @Order(Integer.MAX_VALUE - 1)
+    void aSilentMemberIsToldWithoutTheServersWords() throws IOException {
+        api.call("POST", "admin/ns/service?serviceName=compared");
+        cluster.nodes().stream()
+                .filter(node -> !node.equals(follower))
+                .findFirst()
+                .orElseThrow()
+                .stop();
+
+        tab.go("cluster?namespaceId=public&serviceName=compared");
+        assertChinese(tab.page().locator("main table:has(th:text('记录'))").last(), "服务器原文");
+        tab.page().locator("main table").last().scrollIntoViewIfNeeded();
+        tab.checkAccessibility("zh-compare-members");
+    }
+
+    /** The server reports this only in the seconds between a member's death and its detection. */
+    @Test
+    void theCauseOfAProblemIsShownOnRequest() throws IOException {
+        tab.go("now").page().evaluate("""
+                async () => {
+                  const {render} = await import('./console/lit.js');
+                  const {problemList} = await import('./console/parts/problems.js');
+                  const values = {cause: 'there is no stream to it at 127.0.0.1:9849'};
+                  const problem = {kind: 'member-down', reason: 'no-report', subject: '127.0.0.1:8848', values};
+                  const dialog = document.body.appendChild(document.createElement('dialog'));
+                  dialog.addEventListener('close', () => dialog.remove());
+                  render(problemList([{...problem, severity: 'warning'}]), dialog);
+                  dialog.showModal();
+                }""");
+        Locator problem = tab.page().locator("dialog li");
+
+        problem.locator("summary").first().click();
+
+        assertChinese(problem, "服务器原文");
+        tab.checkAccessibility("zh-silent-member");
     }
 
     @Test

@@ -9,6 +9,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -56,6 +58,8 @@ public enum Fault {
     DOTS_AS_NAME,
 
     // The cluster
+    STARTING(ErrorCode.NOT_READY),
+    SERVER_STATUS(ErrorCode.NOT_READY, "status"),
     NOT_WRITTEN(ErrorCode.NO_LEADER),
     MAYBE_WRITTEN(ErrorCode.NO_LEADER),
     MEMBER_BUSY(Conflict.CLUSTER),
@@ -203,6 +207,17 @@ public enum Fault {
 
     private static final Map<String, Fault> BY_KIND = Maps.uniqueIndex(List.of(values()), Fault::kind);
 
+    /** {@link io.registry.api.check.Names}, which clients share, knows no kinds. Its messages have Nacos's fixed form. */
+    private static final Pattern ILLEGAL_NAME = Pattern.compile("Param '([^']+)' is illegal");
+
+    private static final Map<String, Fault> RULES_OF_NAMES = Map.of(
+            "namespaceId/tenant", NAMESPACE_ID,
+            "serviceName", SERVICE_NAME,
+            "group", GROUP_NAME,
+            "cluster", CLUSTER_NAME,
+            "ip", HOST,
+            "port", PORT);
+
     /** Whose present state forbids a change. A conflict has the code {@code ILLEGAL_STATE} and the HTTP status 409. */
     public enum Conflict {
         NONE,
@@ -300,7 +315,12 @@ public enum Fault {
     }
 
     public static String of(RegistryException error) {
-        return error instanceof Explained explained ? explained.fault : kind(error.code());
+        if (error instanceof Explained explained) {
+            return explained.fault;
+        }
+        Matcher illegal = ILLEGAL_NAME.matcher(error.getMessage());
+        Fault rule = illegal.lookingAt() ? RULES_OF_NAMES.get(illegal.group(1)) : null;
+        return kind(rule == null ? error.code() : rule);
     }
 
     /** Looks at the causes too. A member of a later version may name an unknown kind. */
