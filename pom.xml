@@ -730,6 +730,13 @@
       </build>
     </profile>
     <profile>
+      <!-- The applications that the benchmark starts, with Spring Cloud Alibaba and nacos-client. -->
+      <id>applications</id>
+      <modules>
+        <module>registry-benchmark/applications</module>
+      </modules>
+    </profile>
+    <profile>
       <!-- Every module but this parent. -->
       <id>jar</id>
       <activation>

@@ -53,6 +53,10 @@ import picocli.CommandLine.Spec;
             "  dubbo          Processes make the calls of Dubbo 3.3 for many interfaces; later each is",
             "                 replaced by a new one. It has no warm-up, and ends with a full collection. A",
             "                 failed call is counted and repeated; its tenth failure ends the scenario.",
+            "  client         The start of a program with registry-client, and of one with nacos-client.",
+            "  starter        What Registry's starter and Spring Cloud Alibaba add to a Spring Boot start.",
+            "  application    Their CPU and allocation for a push, a refresh, a lookup and an idle minute.",
+            "                 The last three need a build with -Papplications.",
             "",
             "CPU and memory are sums over the members, and include the collectors. CPU per call leaves out the",
             "JIT compilers, on Linux. Calls per second and latencies include the benchmark's own work. A p99 of",
@@ -253,6 +257,20 @@ public final class Benchmark implements Callable<Integer> {
             for (Target target : targets) {
                 DubboRun.measure(target, options);
             }
+        }
+        for (Scenario start : List.of(Scenario.CLIENT, Scenario.STARTER)) {
+            if (options.runs(start)) {
+                Trial.inTurns(
+                        start.toString(),
+                        targets,
+                        target -> new StartTrial(target, options.applications, start),
+                        options,
+                        options.rounds);
+            }
+        }
+        if (options.runs(Scenario.APPLICATION)) {
+            Trial.inTurns(
+                    "application", targets, target -> new ApplicationTrial(target, options), options, options.rounds);
         }
     }
 

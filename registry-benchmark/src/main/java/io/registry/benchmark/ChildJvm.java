@@ -29,6 +29,9 @@ import java.util.function.Function;
  */
 final class ChildJvm implements AutoCloseable {
 
+    static final String JAVA =
+            Path.of(System.getProperty("java.home"), "bin", "java").toString();
+
     private static final String OK = "ok";
 
     private final Process process;
@@ -39,17 +42,13 @@ final class ChildJvm implements AutoCloseable {
 
     /** Starts a class whose {@code main} calls {@link #serve}, with this JVM's options for heap, collector and compilers. */
     ChildJvm(Class<?> main, Duration timeout) {
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-                .filter(option -> option.startsWith("-XX:") || option.startsWith("-Xm"))
-                .forEach(command::add);
-        command.addAll(List.of(
-                "--enable-native-access=ALL-UNNAMED", "-cp", System.getProperty("java.class.path"), main.getName()));
+        this(command(main), timeout);
+    }
+
+    /** Starts any program that answers as {@link #serve} does. */
+    ChildJvm(ProcessBuilder command, Duration timeout) {
         try {
-            this.process = new ProcessBuilder(command)
-                    .redirectError(ProcessBuilder.Redirect.INHERIT)
-                    .start();
+            this.process = command.start();
         } catch (IOException e) {
             throw new BenchmarkException("a further process did not start: " + e.getMessage(), e);
         }
@@ -58,6 +57,16 @@ final class ChildJvm implements AutoCloseable {
         Thread reader = new Thread(this::readResponses, "child-" + process.pid());
         reader.setDaemon(true);
         reader.start();
+    }
+
+    private static ProcessBuilder command(Class<?> main) {
+        List<String> command = new ArrayList<>(List.of(JAVA));
+        ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+                .filter(option -> option.startsWith("-XX:") || option.startsWith("-Xm"))
+                .forEach(command::add);
+        command.addAll(List.of(
+                "--enable-native-access=ALL-UNNAMED", "-cp", System.getProperty("java.class.path"), main.getName()));
+        return new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);
     }
 
     /** Runs in the child until its stdin ends. The handler gets the words of each request. */

@@ -24,9 +24,8 @@ final class ClientOptions {
     @Option(
             names = "--login-each",
             paramLabel = "NAME",
-            description =
-                    "each application of the estate, and each of the four clients in a process of Dubbo, repeats that"
-                            + " server's --login, on a connection of its own")
+            description = "each application, and each of the four clients in a process of Dubbo, repeats that"
+                    + " server's --login, on a connection of its own")
     private List<String> loginEach = new ArrayList<>();
 
     @Option(

@@ -1,12 +1,16 @@
 package io.registry.benchmark;
 
+import static io.registry.benchmark.Scenario.APPLICATION;
 import static io.registry.benchmark.Scenario.CALLS;
+import static io.registry.benchmark.Scenario.CLIENT;
 import static io.registry.benchmark.Scenario.CONFIGURATION;
 import static io.registry.benchmark.Scenario.DUBBO;
 import static io.registry.benchmark.Scenario.ESTATE;
 import static io.registry.benchmark.Scenario.MEMORY;
 import static io.registry.benchmark.Scenario.PUSH;
+import static io.registry.benchmark.Scenario.STARTER;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -26,7 +30,7 @@ final class Options {
             names = "--scenarios",
             split = ",",
             paramLabel = "NAME",
-            description = "any of ${COMPLETION-CANDIDATES} (default: all but dubbo)")
+            description = "any of ${COMPLETION-CANDIDATES} (default: the first five)")
     private List<Scenario> scenarios = new ArrayList<>();
 
     @Option(
@@ -57,7 +61,7 @@ final class Options {
                     "in the scenario calls, add a column for a bare gRPC server that responds with constant bytes")
     boolean floor;
 
-    @Option(names = "--rounds", paramLabel = "N", description = "measured rounds of calls" + DEFAULT)
+    @Option(names = "--rounds", paramLabel = "N", description = "measured rounds of calls, starts or changes" + DEFAULT)
     int rounds = 5;
 
     @Option(
@@ -66,7 +70,10 @@ final class Options {
             description = "calls of each kind in a round; costly kinds get down to a twentieth" + DEFAULT)
     int calls = 10_000;
 
-    @Option(names = "--changes", paramLabel = "N", description = "timed changes for each push latency" + DEFAULT)
+    @Option(
+            names = "--changes",
+            paramLabel = "N",
+            description = "timed changes for each push latency, or of each kind in a round of application" + DEFAULT)
     int changes = 40;
 
     @Option(names = "--listeners", paramLabel = "N", description = "listeners of a configuration entry" + DEFAULT)
@@ -156,6 +163,18 @@ final class Options {
     int dubboStarting = 40;
 
     @Option(
+            names = "--applications",
+            paramLabel = "DIRECTORY",
+            description = "where the programs of client, starter and application were built" + DEFAULT)
+    Path applications = Path.of("registry-benchmark", "applications");
+
+    @Option(
+            names = "--application-idle-seconds",
+            paramLabel = "N",
+            description = "time over which an application's idle minute is read" + DEFAULT)
+    int applicationIdleSeconds = 60;
+
+    @Option(
             names = "--timeout-seconds",
             paramLabel = "N",
             description = "longest wait for a response or for a right result" + DEFAULT)
@@ -172,11 +191,16 @@ final class Options {
         List<Scenario> all = List.of(Scenario.values());
         List<Scenario> estates = warmsUpEstate() ? List.of(PUSH, ESTATE, MEMORY) : List.of(ESTATE, MEMORY);
         for (Rule rule : List.of(
-                new Rule("--warm-up", warmUp, 0, 1000, List.of(CALLS, PUSH, CONFIGURATION, ESTATE, MEMORY)),
+                new Rule(
+                        "--warm-up",
+                        warmUp,
+                        0,
+                        1000,
+                        List.of(CALLS, PUSH, CONFIGURATION, ESTATE, MEMORY, CLIENT, STARTER, APPLICATION)),
                 new Rule("--warm-up-seconds", warmUpSeconds, 0, 3600, List.of(CALLS, CONFIGURATION)),
-                new Rule("--rounds", rounds, 1, 1000, List.of(CALLS, CONFIGURATION)),
+                new Rule("--rounds", rounds, 1, 1000, List.of(CALLS, CONFIGURATION, CLIENT, STARTER, APPLICATION)),
                 new Rule("--calls", calls, 20, 100_000, List.of(CALLS, CONFIGURATION)),
-                new Rule("--changes", changes, 1, 100_000, List.of(PUSH, CONFIGURATION)),
+                new Rule("--changes", changes, 1, 100_000, List.of(PUSH, CONFIGURATION, APPLICATION)),
                 new Rule("--listeners", listeners, 1, 100_000, List.of(CONFIGURATION)),
                 new Rule("--apps", apps, 1, 100_000, estates),
                 new Rule("--services", services, 1, 100_000, estates),
@@ -200,6 +224,7 @@ final class Options {
                         DubboShape.calledApps(dubboApps) * dubboInterfaces,
                         List.of(DUBBO)),
                 new Rule("--dubbo-starting", dubboStarting, 1, 1000, List.of(DUBBO)),
+                new Rule("--application-idle-seconds", applicationIdleSeconds, 1, 3600, List.of(APPLICATION)),
                 new Rule("--timeout-seconds", timeoutSeconds, 1, 3600, all))) {
             String shown = rule.option() + ": " + rule.value();
             if (rule.value() < rule.min() || rule.value() > rule.max()) {
@@ -218,9 +243,19 @@ final class Options {
         if (given.test("--http-api") && !callsOverHttp() && !given.test("--login")) {
             throw new IllegalArgumentException("--http-api (expected: only with calls over HTTP, or with --login)");
         }
-        if (given.test("--login-each") && !runs(ESTATE, MEMORY, DUBBO)) {
+        if (given.test("--login-each") && !runs(ESTATE, MEMORY, DUBBO) && !startsApplications()) {
             throw new IllegalArgumentException(
-                    "--login-each (expected: only with the scenario estate, memory or dubbo)");
+                    "--login-each (expected: only with the scenario estate, memory, dubbo, client, starter or application)");
+        }
+        if (startsApplications()) {
+            if (given.test("--tls")) {
+                throw new IllegalArgumentException(
+                        "--tls (expected: not with the scenario client, starter or application)");
+            }
+            Arrays.stream(Program.values()).forEach(program -> program.command(applications));
+        } else if (given.test("--applications")) {
+            throw new IllegalArgumentException(
+                    "--applications (expected: only with the scenario client, starter or application)");
         }
         if (!nearby.isEmpty() && (!runs(ESTATE) || probes > 0 || processes > 1)) {
             throw new IllegalArgumentException(
@@ -245,7 +280,12 @@ final class Options {
 
     /** Returns whether any of the scenarios is chosen. */
     boolean runs(Scenario... any) {
-        return Arrays.stream(any).anyMatch(each -> scenarios.isEmpty() ? each != DUBBO : scenarios.contains(each));
+        return Arrays.stream(any)
+                .anyMatch(each -> scenarios.isEmpty() ? each.runsByDefault() : scenarios.contains(each));
+    }
+
+    private boolean startsApplications() {
+        return runs(CLIENT, STARTER, APPLICATION);
     }
 
     boolean warmsUpEstate() {
@@ -285,7 +325,7 @@ final class Options {
     /** Returns the sizes that the chosen scenarios use. */
     String describe() {
         List<String> parts = new ArrayList<>();
-        if (runs(CALLS, PUSH, CONFIGURATION, ESTATE, MEMORY)) {
+        if (runs(CALLS, PUSH, CONFIGURATION, ESTATE, MEMORY) || startsApplications()) {
             parts.add("warm-up rounds: " + warmUp);
         }
         if (runs(CALLS, CONFIGURATION)) {
@@ -312,6 +352,13 @@ final class Options {
             parts.add("Dubbo: " + dubboApps * dubboReplicas + " processes of " + dubboApps + " applications, "
                     + dubboApps * dubboInterfaces + " interfaces, " + dubboReferences + " references each, "
                     + dubboStarting + " starting at once, redeployments: " + redeployments);
+        }
+        if (startsApplications()) {
+            parts.add("applications: median (range) of " + rounds + " rounds"
+                    + (runs(APPLICATION)
+                            ? ", " + changes + " changes of each kind in a round, idle for " + applicationIdleSeconds
+                                    + " s"
+                            : ""));
         }
         return String.join("; ", parts);
     }

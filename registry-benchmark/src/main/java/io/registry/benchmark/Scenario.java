@@ -9,8 +9,15 @@ enum Scenario {
     CONFIGURATION,
     ESTATE,
     MEMORY,
-    /** Runs only when it is named. */
-    DUBBO;
+    DUBBO,
+    CLIENT,
+    STARTER,
+    APPLICATION;
+
+    /** The others run only when they are named. */
+    boolean runsByDefault() {
+        return compareTo(MEMORY) <= 0;
+    }
 
     @Override
     public String toString() {

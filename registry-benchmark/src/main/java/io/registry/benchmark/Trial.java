@@ -19,7 +19,7 @@ interface Trial {
     }
 
     /** Reports what was not reported round by round. */
-    default void finish() {}
+    default void finish() throws InterruptedException {}
 
     /** Removes what was created, even after a failure. */
     void cleanUp() throws InterruptedException;

@@ -35,7 +35,10 @@ class BenchmarkTest {
             --login faulty=a:b --token faulty=c | --token: *** (expected: NAME=TOKEN
             --no-gzip other           | --no-gzip: other (expected: the name of a server)
             --login-each faulty       | --login-each: faulty (expected: the name of a server that has a --login)
-            --scenarios calls --login-each faulty | --login-each (expected: only with the scenario estate, memory or dubbo)
+            --scenarios calls --login-each faulty | --login-each (expected: only with the scenario estate, memory, dubbo, client, starter or application)
+            --applications src        | --applications (expected: only with the scenario client, starter or application)
+            --scenarios client --applications src | --applications: src (expected: registry-benchmark/applications
+            --scenarios starter --tls faulty=ca.pem | --tls (expected: not with the scenario client, starter or application)
             --tls other=ca.pem        | --tls: other=ca.pem (expected: NAME=FILE with the name of a server, each once)
             --tls faulty=absent.pem   | --tls: absent.pem (expected: a PEM file of certificates)
             --tls faulty=pom.xml      | --tls: pom.xml (expected: a PEM file of certificates)
