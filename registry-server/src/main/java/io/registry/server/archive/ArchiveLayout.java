@@ -1,6 +1,5 @@
 package io.registry.server.archive;
 
-import io.registry.api.error.RegistryException;
 import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.model.Fault;
 import java.util.Arrays;
@@ -103,10 +102,6 @@ public final class ArchiveLayout {
             below = deeper;
         }
         return root;
-    }
-
-    public static RegistryException invalid(String what, String found, String expected) {
-        return Fault.badParameter(UntrustedText.sanitize(what), found, expected);
     }
 
     private static String directory(String path) {

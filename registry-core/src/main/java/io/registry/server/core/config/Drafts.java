@@ -2,7 +2,6 @@ package io.registry.server.core.config;
 
 import com.google.common.hash.Hashing;
 import io.registry.api.check.Names;
-import io.registry.api.error.RegistryException;
 import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.config.ConfigEdit;
@@ -153,10 +152,6 @@ record Drafts(PersistentStore store, int textBytesMax) {
             throw Fault.TOO_LONG.refusal(name, value.length() + " characters", "at most " + max, name, max);
         }
         return value;
-    }
-
-    static RegistryException invalid(String name, @Nullable String value, String rule) {
-        return Fault.badParameter(name, value, rule);
     }
 
     @SuppressWarnings("deprecation") // The protocol prescribes MD5.

@@ -289,11 +289,6 @@ public enum Fault {
         return restore(code, message, with(values));
     }
 
-    /** Returns an error with {@link ErrorCode#INVALID_PARAMETER}. */
-    public RegistryException invalid(String message, Object... values) {
-        return error(ErrorCode.INVALID_PARAMETER, message, values);
-    }
-
     /** Gives this kind to an error that a shared method has worded. */
     public RegistryException on(RegistryException error, Object... values) {
         return as(error.code(), error.getMessage(), values);

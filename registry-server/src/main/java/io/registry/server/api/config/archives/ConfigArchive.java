@@ -298,8 +298,4 @@ public record ConfigArchive(Map<ConfigKey, Draft> entries, List<String> unrecogn
                     BYTES_MAX);
         }
     }
-
-    public static RegistryException invalid(String what, String found, String expected) {
-        return Fault.badParameter(UntrustedText.sanitize(what), found, expected);
-    }
 }
