@@ -5,6 +5,7 @@ import java.util.BitSet;
 import java.util.Deque;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Divides a content into keys and values in one pass, and marks what {@link Masks} hides.
@@ -22,6 +23,20 @@ final class Masker {
     /** The end of a name that only speaks of a secret. */
     private static final Pattern SETTING = Pattern.compile(
             "(?i)(?:ttl|timeout|expir\\w{1,20}|validity|length|enabled|max[\\w-]{0,30}tokens|allow-?credentials)$");
+
+    /** A name that tells where a token goes, and a value that is the name of a header. A secret may have that name too. */
+    private static final Pattern HEADER_SETTING = Pattern.compile("(?i)header(?:[-_.]?name)?$");
+
+    private static final Pattern HEADER =
+            Pattern.compile("(?i)([\"']?)(?:x(?:-[a-z]{1,12}){0,3}-|(?:access|auth|api)[-_]?)?"
+                    + "(?:authorization|auth|token|key)\\1,?(?=\\s+#|\\z)");
+
+    /** A name for the place of a login, and a URL with only plain words in its path: no user, query or code. */
+    private static final Pattern URL_SETTING =
+            Pattern.compile("(?i)(?:token|(?:reset|forgot|change)(?:[-_.]?password)?)[-_.]?(?:ur[il]|endpoint)$");
+
+    private static final Pattern PLAIN_URL = Pattern.compile("([\"']?)(?:https?://[\\w.-]{1,253}(?::\\d{1,5})?|(?=/))"
+            + "(?:[/._-](?:[a-z]{1,14}+\\d?+|\\d)){0,20}/?\\1,?(?=\\s+#|\\z)");
 
     private static final Pattern SPACE = Pattern.compile("[\\s\\uFEFF]*+");
     private static final Pattern DASHES = Pattern.compile("(?:-(?:--)?+(?:[ \\t]++|(?![^\\r\\n])))*+");
@@ -230,9 +245,9 @@ final class Masker {
         }
         if (from < to) {
             label = text.substring(from, Math.min(to, from + NAME_CHARS_MAX));
-            Matcher harmless = HARMLESS.matcher(text).region(from, to);
-            if (harmless.lookingAt()
-                    && (!key.secret || SETTING.matcher(key.name).find())) {
+            Pattern form = harmlessForm(key);
+            Matcher harmless = form == null ? null : form.matcher(text).region(from, to);
+            if (harmless != null && harmless.lookingAt()) {
                 from = harmless.end();
             } else if (to - from > 1
                     && "\"'".indexOf(text.charAt(from)) >= 0
@@ -242,6 +257,20 @@ final class Masker {
             }
         }
         at = Math.max(end, from < to ? prose(key, from, to) : end);
+    }
+
+    /** Returns the form of the values that stay visible under a key, or null if none does. */
+    private @Nullable Pattern harmlessForm(Key key) {
+        if (!key.secret || SETTING.matcher(key.name).find()) {
+            return HARMLESS;
+        }
+        if (forLog) {
+            return null;
+        }
+        if (HEADER_SETTING.matcher(key.name).find()) {
+            return HEADER;
+        }
+        return URL_SETTING.matcher(key.name).find() ? PLAIN_URL : null;
     }
 
     private int prose(Key key, int from, int to) {
