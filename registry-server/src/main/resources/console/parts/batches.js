@@ -124,8 +124,11 @@ export function deleteEntries({filter: {namespaceId}, rows}, done) {
   });
 }
 
-/** @param {Pick<Found, 'filter' | 'batches' | 'total'>} found @param {string} [into] The namespace to preselect. */
-export function cloneEntries({filter: {namespaceId}, batches, total}, into) {
+/**
+ * @param {Pick<Found, 'filter' | 'batches' | 'total'>} found @param {string} [into] The namespace to preselect.
+ * @param {boolean} [replacing] Whether the user has selected entries that differ there.
+ */
+export function cloneEntries({filter: {namespaceId}, batches, total}, into, replacing) {
   /** @type {[string, string][]} */
   const targets = cloneTargets().map(each => [each.id, each.name]);
   /** One for each batch. @type {{of: string, result: Result<Preview[]>}} */
@@ -175,7 +178,10 @@ export function cloneEntries({filter: {namespaceId}, batches, total}, into) {
         options: targets.length > 1 ? [['', t('entries.choose')], ...targets] : targets,
       },
       {name: 'group', label: t('clone.group'), rule: 'group-name', placeholder: t('clone.sameGroup'), optional: true},
-      policyField(() => Boolean(previews.result.data?.some(each => each.changed.length))),
+      policyField(
+        () => Boolean(previews.result.data?.some(each => each.changed.length)),
+        replacing ? 'OVERWRITE' : undefined,
+      ),
     ],
     effect: values =>
       values.target

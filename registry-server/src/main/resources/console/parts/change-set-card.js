@@ -7,6 +7,7 @@ import {link, listing} from '../route.js';
 import {t, term} from '../text.js';
 import {button, card, icon, loaded, pager, table} from '../ui.js';
 import {undoCall, undoing} from './change-sets.js';
+import {deed} from './changes.js';
 import {configPermission, messageField} from './editor.js';
 import {grayWarning, mayChange, someNames} from './entries.js';
 
@@ -36,7 +37,7 @@ export function changeSetCard({changeSetId: id = '', changeSetEntries: total = 0
           [
             {title: t('dataId'), cell: versionLink},
             {title: t('group'), cell: row => row.groupName},
-            {title: t('event'), cell: row => term('version', KINDS.get(row.opType.trim()))},
+            {title: t('event'), cell: row => deed(row, term('version', KINDS.get(row.opType.trim())))},
           ],
           {key: row => row.id},
         ),

@@ -4,9 +4,9 @@
 import {propose} from '../action.js';
 import {explain, joined} from '../errors.js';
 import {html, nothing} from '../lit.js';
-import {once} from '../live.js';
+import {once, watch} from '../live.js';
 import {link} from '../route.js';
-import {t} from '../text.js';
+import {t, term} from '../text.js';
 import {loaded} from '../ui.js';
 import {changeEntry, undoing} from './change-sets.js';
 import {sideBySide} from './diff.js';
@@ -21,6 +21,25 @@ const DETAILS = /** @type {const} */ ([
   ['configTags', 'tags'],
   ['appName', 'application'],
 ]);
+
+/** The latest changes may be those of other texts of the entry. */
+const CHANGES_SEARCHED = 20;
+
+/** Those of the base text, or of the release that the key names. The newest first. @param {Key} key */
+export const lastChanges = key =>
+  watch('admin/cs/history/list', {...entryKey(key), pageSize: CHANGES_SEARCHED}).data?.pageItems.filter(
+    each => (each.grayName ?? '') === (key.grayName ?? ''),
+  ) ?? [];
+
+/** The change that has left a text as it is, or absent, if that is recorded. @param {Key} key @param {Entry | null} entry */
+export function changeTo(key, entry) {
+  const latest = lastChanges(key).at(0);
+  return (entry ? latest?.modifyTime === entry.modifyTime : latest?.opType.startsWith('D')) ? latest : undefined;
+}
+
+/** Puts the user's action before what it did to the text. @param {Change | undefined} change @param {unknown} effect */
+export const deed = (change, effect) =>
+  change?.action ? html`<strong>${term('versionAction', change.action)}</strong> · ${effect}` : effect;
 
 /** @param {Change} change */
 export const author = ({srcUser, srcIp}) => html`${srcUser ?? t('anonymous')}<small class="address">${srcIp}</small>`;

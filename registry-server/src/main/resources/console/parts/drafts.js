@@ -25,7 +25,7 @@ function valuesOf(entry) {
 
 /** Returns values as the server would store them. @param {Values} values @returns {Values} */
 export function tidy(values) {
-  const tags = new Set(values.configTags.split(',').map(tag => tag.trim()));
+  const tags = new Set(values.configTags.split(/[,，]/).map(tag => tag.trim()));
   const configTags = [...tags].filter(Boolean).join(',');
   return {...values, appName: values.appName.trim(), desc: values.desc.trim(), configTags};
 }

@@ -71,7 +71,8 @@ const orAbsent = result => (result.failure?.status === 404 ? {data: null} : resu
 export const readEntry = async key => orAbsent(await get(PATH, entryKey(key)));
 
 /** The response also names the entry's gray releases. @param {Key} key */
-export const followListeners = key => watch('admin/cs/config/listeners', {...entryKey(key), states: true});
+export const followListeners = key =>
+  watch('admin/cs/config/listeners', {...entryKey(key), states: true, claims: true});
 
 /** Follows an entry and its listeners. The text may be too long for the stream, so it is fetched again after each write. @param {Key} key */
 export function followEntry(key) {
@@ -117,10 +118,13 @@ export function shareOf(data, grayName = '') {
 /** What they have made of that text. @param {Listeners | undefined} data */
 export const outcomesOf = (data, grayName = '') => data?.outcomes?.find(each => each.grayName === grayName);
 
+/** Uses the address that the client declares, as the rules of gray releases do. @param {Listener} row */
+export const listenerName = row => `${nameOf(row)} ${row.clientIp || row.ip}`.trim();
+
 /** Names the first of `total` listeners. @param {Listener[]} rows @param {number} total */
 export function named(rows, total) {
   const shown = rows.slice(0, LISTENERS_NAMED);
-  return html`${shown.map(row => html`<span class="tag">${nameOf(row)} ${row.clientIp ?? row.ip}</span>`)}
+  return html`${shown.map(row => html`<span class="tag">${listenerName(row)}</span>`)}
   ${shown.length && total > shown.length ? t('andMore', total - shown.length) : ''}`;
 }
 

@@ -92,9 +92,10 @@ export function pageOf(rows) {
   return {totalCount: rows.length, pageNumber, pagesAvailable, pageItems};
 }
 
-/** What an import or a clone does with entries that exist. @param {() => boolean} when @returns {Field} */
-export const policyField = when => ({
+/** What an import or a clone does with entries that exist. @param {() => boolean} when @param {string} [value] @returns {Field} */
+export const policyField = (when, value) => ({
   name: 'policy',
+  value,
   label: t('policy.label'),
   options: [
     ['SKIP', t('policy.SKIP')],

@@ -9,10 +9,9 @@ import {once} from '../live.js';
 import {redraw} from '../route.js';
 import {t} from '../text.js';
 import {loaded, notice, valueOf} from '../ui.js';
-import {nameOf} from './applications.js';
 import {sideBySide} from './diff.js';
 import {ABSENT, audience, configPermission, dataKeyOf, entryKey, followListeners, fullName} from './editor.js';
-import {mention, messageField, named, readEntry, shareOf} from './editor.js';
+import {listenerName, mention, messageField, named, readEntry, shareOf} from './editor.js';
 import {healing, healingHint} from './rollback.js';
 
 const PATH = 'admin/cs/config/gray';
@@ -35,6 +34,12 @@ export function ruleText(rule) {
   const kind = kindOf(rule);
   const text = kind === 'percent' ? t('gray.share', rule.percent ?? '') : rule[kind];
   return html`<span class="gray-rule" title=${text}>${text?.replaceAll(',', ', ').replaceAll('&&', ' && ')}</span>`;
+}
+
+/** Shows two rules if they differ. @param {Rule} [before] @param {Rule} [after] */
+export function ruleChange(before, after) {
+  if (!before || !after || KINDS.every(kind => `${before[kind]}` === `${after[kind]}`)) return nothing;
+  return html`<p class="detail">${t('gray.rule')} <del>${ruleText(before)}</del> → <ins>${ruleText(after)}</ins></p>`;
 }
 
 /** A version has its rule as Nacos writes it. @param {string} extInfo @returns {Rule} */
@@ -92,7 +97,7 @@ export const differenceTo = ({dataId}, plain, content, label) =>
   });
 
 /** @param {string} list */
-const items = list => list.split(',').flatMap(item => item.trim() || []);
+const items = list => list.split(/[,，]/).flatMap(item => item.trim() || []);
 
 /** @param {string[]} list @param {string} item */
 const toggled = (list, item) => (list.includes(item) ? list.filter(other => other !== item) : [...list, item]);
@@ -106,7 +111,7 @@ function addressOffers(listener, rule) {
   const list = items(rule);
   return [
     {
-      label: `${nameOf(listener)} ${clientIp}`.trim(),
+      label: listenerName(listener),
       picked: list.includes(clientIp),
       toggle: () => toggled(list, clientIp).join(),
     },
@@ -260,7 +265,11 @@ export function startRelease(key, text, editor) {
 /** @param {GrayText} release */
 function reached(release) {
   const share = shareOf(followListeners(release).data, release.grayName);
-  const {data} = once(LISTENERS, {...entryKey(release), grayName: release.grayName}, {version: share.total});
+  const {data} = once(
+    LISTENERS,
+    {...entryKey(release), grayName: release.grayName, claims: true},
+    {version: share.total},
+  );
   return html`<p>${t('listenersReached', share.total)} ${named(data?.listeners.pageItems ?? [], share.total)}</p>`;
 }
 

@@ -3,8 +3,7 @@
 import {html, nothing} from '../lit.js';
 import {t, term} from '../text.js';
 import {badge, notice} from '../ui.js';
-import {nameOf} from './applications.js';
-import {outcomesOf} from './editor.js';
+import {listenerName, outcomesOf} from './editor.js';
 
 const FAILURES = ['rejected', 'retrying'];
 const NAMED_MAX = 5;
@@ -54,7 +53,7 @@ export function failureNotice(data, grayName, wayBack) {
         ${states.rejected ? t('listenersRejected', states.rejected) : nothing}
         ${states.retrying ? t('listenersRetrying', states.retrying) : nothing}
       </strong>
-      ${rows.slice(0, NAMED_MAX).map(row => html`<div>${nameOf(row)} ${row.ip} · ${reasonOf(row)}</div>`)}
+      ${rows.slice(0, NAMED_MAX).map(row => html`<div>${listenerName(row)} · ${reasonOf(row)}</div>`)}
     </div>`,
     wayBack,
   ]);

@@ -105,10 +105,11 @@ function differences(namespaceId, other) {
       const all = selection.all && wholly ? await get(path, {...both, ...shown, pageNo: 1, pageSize: BATCH_MAX}) : {};
       const {failure} = all;
       if (failure) return announce(() => failed(failure, t('compare.need')));
-      const ids = (all.data?.entries.pageItems ?? offered).flatMap(row =>
-        clonable(row) && selection.has(row) ? (row.id ?? []) : [],
-      );
-      if (from === location.hash) cloneEntries({filter: {namespaceId}, batches: [{ids}], total: ids.length}, other);
+      const rows = (all.data?.entries.pageItems ?? offered).filter(row => clonable(row) && selection.has(row));
+      const ids = rows.flatMap(row => row.id ?? []);
+      const replacing = rows.some(row => row.state === 'different');
+      if (from === location.hash)
+        cloneEntries({filter: {namespaceId}, batches: [{ids}], total: ids.length}, other, replacing);
     }
     const keys = byKey ? keyDifferences(pageItems, namespaceId, other) : undefined;
     return card(
@@ -309,7 +310,7 @@ function copy(source, target, lead) {
       comparison(entry, stored(target), entry, t('compare.now', into), t('compare.afterwards')),
       audience(entry),
     ],
-    calls: ({message}) => changeEntry(entry, target, change, {message}),
+    calls: ({message}) => changeEntry(entry, target, change, {message, action: 'clone'}),
     report: () => t('entrySaved', mention(entry)),
   });
 }

@@ -134,6 +134,7 @@ function list(namespaceId) {
       filter('tag', t('entries.tag')),
       choice('type', t('type'), [['', t('all')], ...TYPES.map(each => /** @type {[string, string]} */ ([each, each]))]),
     ),
+    text?.includes('*') ? html`<p class="footnote">${t('entries.textWildcard')}</p>` : nothing,
     generated
       ? notice('plain', [
           t(unfolded ? 'entries.generatedShown' : 'entries.generatedHidden', generated),

@@ -11,7 +11,7 @@ import {mistake} from '../names.js';
 import {namespaceName} from '../namespaces.js';
 import {announce} from '../outcome.js';
 import {changeEntry, undoing} from '../parts/change-sets.js';
-import {comparison} from '../parts/changes.js';
+import {changeTo, comparison} from '../parts/changes.js';
 import {Code} from '../parts/code.js';
 import {
   detach,
@@ -301,9 +301,9 @@ function verdict(work, error) {
   return html`<div class="verdict" role="status">${content}</div>`;
 }
 
-/** Why the text of a draft is gone. @param {Draft} draft */
-function absence({key, base}) {
-  if (!key.grayName) return t('deletedMeanwhile');
+/** Why the text of a draft is gone. @param {Draft} draft @param {string} by */
+function absence({key, base}, by) {
+  if (!key.grayName) return t('deletedMeanwhile', by);
   const promoted = followEntry(/** @type {Key} */ (entryKey(key))).entry.data?.content === base?.content;
   return t(promoted ? 'gray.promotedMeanwhile' : 'gray.endedMeanwhile');
 }
@@ -313,7 +313,8 @@ function conflict(work, theirs) {
   const {draft} = work;
   const values = merged({base: draft.base, values: {...draft.values, content: work.settled}}, theirs);
   const mine = filled({key: draft.key, values});
-  const cause = draft.base ? t('changedMeanwhile', time(theirs?.modifyTime ?? 0)) : t('existsAlready');
+  const by = changeTo(draft.key, theirs)?.srcUser ?? t('somebody');
+  const cause = draft.base ? t('changedMeanwhile', by, time(theirs?.modifyTime ?? 0)) : t('existsAlready');
   function keep() {
     const {content} = draft.values;
     rebase(draft, theirs);
@@ -324,7 +325,7 @@ function conflict(work, theirs) {
     ${card(
       t('editConflict'),
       [
-        html`<div class="notice warn" role="alert">${theirs ? cause : absence(draft)}</div>`,
+        html`<div class="notice warn" role="alert">${theirs ? cause : absence(draft, by)}</div>`,
         comparison(draft.key, theirs, mine, t(theirs ? 'storedText' : 'absentEntry'), t('yourText')),
         theirs && draft.base
           ? html`<details ?open=${[draft.base.content, mine.content].includes(theirs.content)}>

@@ -5,7 +5,7 @@ import {html, nothing} from '../lit.js';
 import {watch} from '../live.js';
 import {declared, nameCell, nameHint} from '../parts/applications.js';
 import {changeEntry, undoing} from '../parts/change-sets.js';
-import {messageOf, rollBack} from '../parts/changes.js';
+import {changeTo, lastChanges, messageOf, rollBack} from '../parts/changes.js';
 import {findDraft, isEdited} from '../parts/drafts.js';
 import {isDefinition} from '../parts/dubbo.js';
 import {
@@ -54,8 +54,6 @@ import {
 /** A browser lays out all of a text, but the editor only what is in view. */
 const SHOWN_CHARS_MAX = 50_000;
 const SHOWN_LINES_MAX = 1_000;
-/** The latest changes may be those of gray releases. */
-const CHANGES_SEARCHED = 20;
 
 /**
  * @type {WeakMap<Entry, {revealed: boolean, lines: unknown[], rest: number, content: string, masks: Masks,
@@ -105,12 +103,6 @@ const actions = entry => [
     : nothing,
 ];
 
-/** The newest first. @param {Key} key */
-const lastChanges = key =>
-  watch('admin/cs/history/list', {...entryKey(key), pageSize: CHANGES_SEARCHED}).data?.pageItems.filter(
-    each => !each.grayName,
-  ) ?? [];
-
 /** Takes back the change that led to the present state. @param {Key} key @param {Entry | null} entry */
 function wayBack(key, entry) {
   const change = mayChange(key) ? lastChanges(key).at(0) : undefined;
@@ -121,8 +113,7 @@ function wayBack(key, entry) {
 
 /** @param {Entry} entry @param {Result<Listeners>} listeners */
 function facts(entry, {data}) {
-  const latest = lastChanges(entry).at(0);
-  const change = latest?.modifyTime === entry.modifyTime ? latest : undefined;
+  const change = changeTo(entry, entry);
   const by = change?.srcUser;
   const total = data?.listeners.totalCount ?? 0;
   return html`<dl class="card entry-facts">
@@ -231,11 +222,7 @@ function text(entry, title) {
 
 /** @param {Key} key @param {string} need @param {boolean} gray Whether the entry has releases. */
 function listeners(key, need, gray) {
-  const result = watch(
-    'admin/cs/config/listeners',
-    {...key, pageSize: 20, states: true},
-    {...listing(), claims: gray || undefined},
-  );
+  const result = watch('admin/cs/config/listeners', {...key, pageSize: 20, states: true}, {...listing(), claims: true});
   return card(
     t('listeners'),
     loaded(

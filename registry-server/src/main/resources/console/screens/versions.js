@@ -6,7 +6,7 @@ import {propose} from '../action.js';
 import {html, nothing} from '../lit.js';
 import {once} from '../live.js';
 import {changeSetCard} from '../parts/change-set-card.js';
-import {author, comparison, heldText, reason, rollBack} from '../parts/changes.js';
+import {author, comparison, deed, heldText, reason, rollBack} from '../parts/changes.js';
 import {
   chosenEntry,
   configPermission,
@@ -18,11 +18,12 @@ import {
   trailTo,
 } from '../parts/editor.js';
 import {mayChange} from '../parts/entries.js';
-import {followRelease, recordedRule, ruleText} from '../parts/gray.js';
+import {followRelease, recordedRule, ruleChange, ruleText} from '../parts/gray.js';
 import {administers} from '../rights.js';
 import {here, redraw, route} from '../route.js';
-import {t, time} from '../text.js';
-import {ago, badge, button, card, heading, loaded, notice, pager, table} from '../ui.js';
+import {session} from '../session.js';
+import {t, terms, time} from '../text.js';
+import {ago, badge, button, card, choice, filters, heading, loaded, notice, pager, table} from '../ui.js';
 
 /** The most that the server lists at once. */
 const LISTED_MAX = 10_000;
@@ -46,7 +47,7 @@ export function view() {
     heading(
       key.dataId || t('versions'),
       place(key),
-      key.dataId && administers() ? button(t('purge'), () => purge(key, Boolean(entry.data))) : nothing,
+      key.dataId && session.user && administers() ? button(t('purge'), () => purge(key, Boolean(entry.data))) : nothing,
       trailTo(),
     ),
     entryTabs(key),
@@ -130,11 +131,12 @@ const nameOf = ({change}) => (change ? time(change.modifyTime) : t('version.earl
 /** @param {Key} key @param {Version[]} versions @param {Entry | null} present */
 function listed(key, versions, present) {
   const {params} = route();
-  const to = versions.find(each => each.id === params.to) ?? versions.find(each => !hasEnded(each));
+  const found = versions.filter(each => !params.action || each.change?.action === params.action);
+  const to = versions.find(each => each.id === params.to) ?? [...found, ...versions].find(each => !hasEnded(each));
   if (!to) return card(t('versions'), html`<div class="empty">${t('noVersions')}</div>`);
   const from = versions.find(each => each.id === params.from) ?? predecessor(versions, to);
   const pageNumber = Math.max(1, Math.trunc(Number(params.pageNo)) || 1);
-  const pageItems = versions.slice((pageNumber - 1) * PAGE_SIZE, pageNumber * PAGE_SIZE);
+  const pageItems = found.slice((pageNumber - 1) * PAGE_SIZE, pageNumber * PAGE_SIZE);
 
   /** @param {Version | undefined} version @returns {Result<Text | null>} */
   function textOf(version) {
@@ -182,7 +184,13 @@ function listed(key, versions, present) {
       label(to),
     );
   return [
-    card(t('versionCount', versions.length), [
+    filters(
+      choice('action', t('versionAction'), [
+        ['', t('all')],
+        .../** @type {[string, string][]} */ (terms('versionAction')),
+      ]),
+    ),
+    card(params.action ? t('versionsFound', found.length, versions.length) : t('versionCount', versions.length), [
       table(
         pageItems,
         [
@@ -194,7 +202,7 @@ function listed(key, versions, present) {
           {
             title: t('event'),
             cell: ({kind, current, change, grayName, rule}) =>
-              html`${grayName ? [badge('info', t('gray.named', grayName)), ' ', t(`gray.version.${kind}`)] : t(`version.${kind}`)}
+              html`${grayName ? [badge('info', t('gray.named', grayName)), ' ', deed(change, t(`gray.version.${kind}`))] : deed(change, t(`version.${kind}`))}
               ${current && (grayName || present) ? badge('good', t('currentVersion')) : nothing}
               ${rule && html`<small>${ruleText(rule)}</small>`}${setMark(change)}${reason(change)}`,
           },
@@ -203,19 +211,23 @@ function listed(key, versions, present) {
           {title: t('side.to'), cell: row => radio(row, 'to', to)},
           {title: t('actions'), kind: 'actions', cell: row => (hasEnded(row) ? nothing : actions(row))},
         ],
-        {key: row => row.id},
+        {key: row => row.id, empty: t('noSuchAction')},
       ),
       pager({
         pageItems,
         pageNumber,
-        pagesAvailable: Math.ceil(versions.length / PAGE_SIZE),
-        totalCount: versions.length,
+        pagesAvailable: Math.ceil(found.length / PAGE_SIZE),
+        totalCount: found.length,
       }),
     ]),
     html`<div id="differences">
       ${card(
         t('differences'),
-        loaded(before, old => loaded(after, fresh => compared(old, fresh), need), need),
+        loaded(
+          before,
+          old => loaded(after, fresh => [ruleChange(from?.rule, to.rule), compared(old, fresh)], need),
+          need,
+        ),
       )}
     </div>`,
     to.change && isShared(to.change) ? changeSetCard(to.change, key.namespaceId) : nothing,

@@ -18,7 +18,7 @@
  *   shares?: {grayName: string, total: number, behind: number}[], releases?: Release[], outcomes?: Outcomes[]}} Listeners
  * @typedef {Key & {id: string, opType: string, md5: string, type: string, appName: string, extInfo: string,
  *   srcUser: string | null, srcIp: string, modifyTime: number, message?: string, changeSetId?: string,
- *   changeSetEntries?: number, note?: {fault: string, text: string}}} Change
+ *   changeSetEntries?: number, action?: string, note?: {fault: string, text: string}}} Change
  *   It holds the first text of an entry, or the text that it has replaced.
  * @typedef {{line: number, column: number, message: string, fault?: string}} Finding
  * @typedef {Finding & {valid: boolean, warnings?: Finding[]}} Verdict

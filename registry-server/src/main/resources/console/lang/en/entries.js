@@ -19,6 +19,7 @@ export default {
   'entries.searchHint': 'Name or description',
   'entries.text': 'Text contains',
   'entries.textHint': 'Case-sensitive',
+  'entries.textWildcard': 'In “Text contains”, * stands for any text, so entries without an asterisk may match too.',
   'entries.tag': 'Tag',
   'entries.notYours': '{0} has no entries that your permissions cover.',
   'entries.select': 'Select {0} in {1}',

@@ -19,6 +19,7 @@ export default {
   'entries.searchHint': '名称或描述',
   'entries.text': '内容包含',
   'entries.textHint': '区分大小写',
+  'entries.textWildcard': '“内容包含”中的 * 代表任意内容，因此不含星号的配置项也可能匹配。',
   'entries.tag': '标签',
   'entries.notYours': '{0} 中没有你有权查看的配置项。',
   'entries.select': '选择 {1} 中的 {0}',

@@ -644,6 +644,41 @@ class ConfigCommandsTest {
     }
 
     @Test
+    void theHistoryNamesEachActionAndFindsIt() {
+        publish("a", "size: 1\n");
+        long created =
+                json(shell.ok("config history G/a --json")).at("/0/modifyTime").asLong();
+        Await.until("a later time", Duration.ofSeconds(5), () -> System.currentTimeMillis() > created);
+        publish("a", "size: 2\n");
+        shell.ok("config rollback G/a");
+        shell.ok(
+                "config undo",
+                json(shell.ok("config history G/a --json")).at("/0/changeSetId").asString());
+        side.call(Call.of("POST", "v3/admin/cs/history/rewind")
+                .with("namespaceId", shell.namespace())
+                .with("atMillis", created)
+                .with("evenIfIncomplete", true));
+        Call release = Call.of("PUT", "v3/admin/cs/config/gray")
+                .with(Map.of("namespaceId", shell.namespace(), "groupName", "G", "dataId", "a", "grayName", "canary"));
+        side.call(release.with("percent", 5).with("content", "size: 3"));
+        shell.ok("config gray stop G/a canary");
+        side.call(release.with("percent", 5).with("content", "size: 4"));
+        side.call(release.with("percent", 50));
+        shell.ok("config gray promote G/a canary");
+
+        assertThat(json(shell.ok("config history G/a --json")).findValuesAsString("action"))
+                .containsExactly("promote", "promote", "widen", "stop", "rewind", "undo", "restore");
+        assertThat(shell.ok("config history G/a --action stop").lines().skip(1))
+                .singleElement()
+                .asString()
+                .contains("gray canary ended (stop)");
+        assertThat(shell.ok("config history G/a --action rollback")).contains("updated (restore)");
+        assertThat(shell.ok("config history G/a --action widen --diff")).contains("percent 5 -> percent 50");
+        assertThat(shell.run("config history G/a --action clone").is(0).err()).contains("clone");
+        assertThat(shell.run("config history G/a --action stopp").is(2).err()).contains("stopp", "promote");
+    }
+
+    @Test
     void aRollbackWithoutAVersionUndoesTheLatestChangeButNoCreation() {
         assertThat(shell.run("config history G/a").is(1).err()).contains("no such entry");
         assertThat(shell.run("config rollback G/a").is(2).err()).contains("no such entry");

@@ -198,7 +198,7 @@ class EditorIT extends BrowserSuite {
 
         tab.click("Continue with mine");
         api.call("DELETE", "admin/cs/config?" + key("shared"));
-        tab.sees("Somebody deleted this entry").click("Continue with mine");
+        tab.sees("nacos deleted this entry").click("Continue with mine");
         save("shared");
         assertThat(List.of(stored("shared", "content"), stored("shared", "desc"), stored("shared", "encryptedDataKey")))
                 .containsExactly("base mine", "kept", "");

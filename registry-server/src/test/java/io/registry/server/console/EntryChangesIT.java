@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Route;
+import com.microsoft.playwright.options.AriaRole;
 import com.microsoft.playwright.options.FilePayload;
 import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.TestServer;
@@ -64,17 +65,21 @@ class EntryChangesIT extends BrowserSuite {
         tab.go("compare?namespaceId=from&other=to").seesRow("equal", "Different");
         page.getByLabel("Select this page").check();
         page.getByLabel("Select equal in G").uncheck();
-        tab.click("Clone to to");
-        page.getByLabel("Entries that differ").selectOption("OVERWRITE");
+        tab.click("Clone to to").sees("Replaces 1 entry").checkInBothLanguages("clone-differing", "将覆盖");
         tab.confirm().sees("Cloned into to: 2 entries");
+        page.locator(".toast").hover();
         assertThat(entries.field("to", "G/changed", "configTags")).isEmpty();
         tab.go("versions?namespaceId=to&groupName=G&dataId=changed").seesRow("Current", "Change set of 2 entries");
+        tab.seesRow("Current", "Clone");
         tab.seesRow("new", "Created").checkAccessibility("change-set");
         undo();
         assertThat(entries.field("to", "G/changed", "configTags")).isEqualTo("eu");
         assertThat(entries.count("to")).isEqualTo(2);
 
-        tab.sees("Versions: 3").seesRow("new", "Deleted").click("Undo the change set");
+        tab.sees("Versions: 3")
+                .seesRow("Current", "Undo · Changed")
+                .seesRow("new", "Deleted")
+                .click("Undo the change set");
         tab.sees("Restores, without").checkAccessibility("change-set-undo");
         tab.confirm().sees("Undid the change set");
         assertThat(entries.count("to")).isEqualTo(3);
@@ -152,7 +157,7 @@ class EntryChangesIT extends BrowserSuite {
     }
 
     @Test
-    void aSaveKeepsItsMessageLosesNoDescriptionAndIsUndoneWhole() {
+    void aSaveKeepsItsMessageLosesNoDescriptionAndIsUndoneWhole() throws IOException {
         entries.publish("saves", "G/a", "text", "");
         edit("saves", "a", "");
         page.locator(".fields").getByLabel("Application").fill("shop");
@@ -168,7 +173,8 @@ class EntryChangesIT extends BrowserSuite {
             entries.publish("saves", "G/a", "text", "&desc=theirs");
             route.resume();
         });
-        tab.confirm().sees("Nothing was saved").sees("Somebody changed this entry");
+        tab.confirm().sees("Nothing was saved").sees("nacos changed this entry");
+        tab.checkInBothLanguages("conflict", "nacos 修改了此配置");
         assertThat(entries.field("saves", "G/a", "desc")).isEqualTo("theirs");
 
         tab.click("Continue with mine").click("Save");
@@ -186,7 +192,12 @@ class EntryChangesIT extends BrowserSuite {
     void anUndoNamesTheEntryInItsWayAndIsRecordedInTheReadersLanguage() {
         entries.publish("undos", "G/a", "1", "");
         edit("undos", "a", "2");
-        tab.click("Save").confirm().sees("Saved a in undos.").page().locator(".toast").hover();
+        tab.click("Save")
+                .confirm()
+                .sees("Saved a in undos.")
+                .page()
+                .locator(".toast")
+                .hover();
         entries.publish("undos", "G/a", "3", "");
         tab.click("Undo").sees("Nothing was undone, because entries have changed since then: G/a.");
 
@@ -312,6 +323,112 @@ class EntryChangesIT extends BrowserSuite {
             assertThat(own.page().getByLabel("Message")).hasValue("In time");
             own.confirm().sees("Saved late in public.");
             assertThat(own.page().locator(".entry-text")).hasText("kept");
+        }
+    }
+
+    @Test
+    void versionsNameTheirActionsAndAreFoundByThem() throws IOException {
+        String key = "namespaceId=acts&groupName=G&dataId=a";
+        String release = "admin/cs/config/gray?" + key + "&grayName=canary";
+        entries.upload("/import?namespaceId=acts", Entries.zip("G/a", "size: 1"));
+        api.call("PUT", release + "&percent=5&content=2");
+        api.call("DELETE", release);
+        api.call("PUT", release + "&percent=5&content=3");
+        api.call("PUT", release + "&percent=50");
+        tab.go("versions?" + key).seesRow("50% of the addresses", "Widen · Changed");
+        assertThat(page.locator("#differences .detail")).containsText("5% of the addresses → 50% of the addresses");
+        tab.checkInBothLanguages("versions-widened", "扩大范围 · 修改");
+
+        api.call("POST", release.replace("gray?", "gray/promote?"));
+        tab.seesRow("Current", "Promote · Changed").seesRow("Promote · Ended", "canary");
+        tab.seesRow("Stop · Ended", "canary").checkInBothLanguages("versions", "全量发布 · 结束");
+        page.getByRole(AriaRole.COMBOBOX, new Page.GetByRoleOptions().setName("Action"))
+                .selectOption("import");
+        tab.sees("1 of 7 versions").seesRow("Import · Created", "nacos");
+        assertThat(page.locator("text-diff ins")).containsText("size: 1");
+        tab.checkInBothLanguages("versions-found", "导入 · 创建");
+
+        tab.click("Restore this text").confirm().sees("Restored the earlier text of a in acts.");
+        tab.go("versions?" + key).seesRow("Current", "Restore · Changed");
+    }
+
+    @Test
+    void deletedEntriesAreFoundAndRestoredAsOne() throws IOException {
+        fill("gone", 60);
+        entries.publish("gone", "G/other", "1", "&desc=Billing");
+        tab.go("configuration?namespaceId=gone").sees("61 entries");
+        page.getByLabel("Select this page").check();
+        tab.click("Select all").click("^\\s*Delete$").confirm().sees("Deleted 61 entries");
+
+        tab.go("deleted?namespaceId=gone&search=billing").seesRow("other", "Restore");
+        assertThat(page.locator("tbody tr")).hasCount(1);
+        tab.click("Just before").sees("0 to roll back, 61 to restore, 0 to delete");
+
+        tab.go("deleted?namespaceId=gone");
+        page.locator("main [type=search]").fill("e-");
+        assertThat(page.locator("main .card h2")).containsText("60");
+        page.getByLabel("Select this page").check();
+        tab.click("Select all 60");
+        page.getByLabel("Select e-9 in G").uncheck();
+        tab.sees("59 of 60 selected").checkInBothLanguages("deleted", "已选 59 个");
+        tab.click("Restore selected").sees("Restores 59 entries").checkInBothLanguages("deleted-restore", "将恢复");
+
+        entries.publish("gone", "G/e-8", "theirs", "");
+        tab.confirm().sees("Changed meanwhile: G/e-8").sees("Restores 58 entries");
+        assertThat(entries.count("gone")).isEqualTo(1);
+        tab.confirm().sees("Restored 58 entries.");
+        assertThat(entries.field("gone", "G/e-8", "content")).isEqualTo("theirs");
+        assertThat(entries.count("gone")).isEqualTo(59);
+        tab.go("versions?namespaceId=gone&groupName=G&dataId=e-1").seesRow("Current", "Restore · Created");
+        tab.seesRow("Current", "Change set of 58 entries");
+    }
+
+    @Test
+    void tagsTakeAChineseCommaAndASearchExplainsItsAsterisk() throws IOException {
+        entries.publish("typed", "G/jobs", "cron: 0 1", "");
+        edit("typed", "jobs", "");
+        page.getByLabel("Tags").fill("订单，支付");
+        tab.click("Save").confirm().sees("Saved jobs in typed.");
+        assertThat(page.locator(".entry-facts .tag")).hasText(new String[] {"订单", "支付"});
+
+        tab.go("configuration?namespaceId=typed&tag=支付&text=cron*1").seesRow("jobs", "订单");
+        tab.sees("* stands for any text").checkInBothLanguages("search", "* 代表任意内容");
+    }
+
+    @Test
+    void allDialogsNameAListenerByItsDeclaredAddress() throws IOException {
+        entries.publish("public", "DEFAULT_GROUP/named", "1", "");
+        String entry = "entry?groupName=DEFAULT_GROUP&dataId=named";
+        try (Application near = Application.connect(api, "near", "127.0.0.1", "127.0.9.1");
+                Application far = Application.connect(api, "far", "127.0.0.1", "127.0.9.2")) {
+            near.listen("named", "");
+            far.listen("named", "");
+            api.call(
+                    "PUT",
+                    "admin/cs/config/gray?groupName=DEFAULT_GROUP&dataId=named&grayName=c&addresses=127.0.9.1&content=2");
+
+            for (List<String> each : List.of(
+                    List.of("Stop", "near 127.0.9.1"),
+                    List.of("Promote", "far 127.0.9.2"),
+                    List.of("Delete", "near 127.0.9.1"))) {
+                tab.go(entry).seesRow("far", "Base text").click(each.get(0));
+                assertThat(page.locator("dialog")).containsText(each.get(1));
+                tab.checkInBothLanguages("listeners-" + each.get(0), "监听者");
+                tab.click("Cancel");
+            }
+            tab.go(entry.replace("entry", "edit")).click("^\\s*Save\\s*$");
+            assertThat(page.locator("dialog")).containsText("far 127.0.9.2");
+        }
+    }
+
+    @Test
+    void aVisitorIsOfferedNoPurge() {
+        try (TestServer open = TestServer.start()) {
+            new Entries(AdminApi.of(open)).publish("public", "G/a", "1", "");
+            try (Tab visitor = chromium.open(open, "en", "versions?groupName=G&dataId=a")) {
+                visitor.sees("Versions: 1");
+                assertThat(visitor.page().getByText("Purge versions")).hasCount(0);
+            }
         }
     }
 

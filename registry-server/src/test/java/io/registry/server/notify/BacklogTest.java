@@ -7,6 +7,7 @@ import io.registry.server.core.model.config.ConfigHistory;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigVersion;
 import io.registry.server.core.model.config.GrayRule;
+import io.registry.server.core.model.config.WriteAction;
 import io.registry.server.core.model.config.WriteContext;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -72,7 +73,17 @@ class BacklogTest {
         for (int id = 1; id <= 9; id++) {
             ChangeSetMark set = id <= 7 ? new ChangeSetMark("one", 7) : id == 8 ? new ChangeSetMark("two", 1) : null;
             history = history.plus(new ConfigVersion(
-                    id, key("e" + id), ConfigVersion.Change.UPDATED, Samples.ENTRY, "ann", "", NOW, "tidy", null, set));
+                    id,
+                    key("e" + id),
+                    ConfigVersion.Change.UPDATED,
+                    Samples.ENTRY,
+                    "ann",
+                    "",
+                    NOW,
+                    "tidy",
+                    null,
+                    set,
+                    WriteAction.NONE));
         }
         Target chat = Samples.target(Format.WECOM, Language.EN);
         Installation installation = Samples.installation("prod", "");
@@ -100,7 +111,17 @@ class BacklogTest {
     private static ConfigVersion endOfRelease(long id, long atMillis) {
         GrayRule rule = new GrayRule("first", GrayRule.Kind.PERCENT, "10");
         return new ConfigVersion(
-                id, key("a"), ConfigVersion.Change.DELETED, Samples.ENTRY, "", "", atMillis, "", rule, null);
+                id,
+                key("a"),
+                ConfigVersion.Change.DELETED,
+                Samples.ENTRY,
+                "",
+                "",
+                atMillis,
+                "",
+                rule,
+                null,
+                WriteAction.NONE);
     }
 
     private static Backlog read(ConfigHistory history, long lastId) {

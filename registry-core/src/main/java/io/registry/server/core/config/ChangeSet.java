@@ -5,6 +5,7 @@ import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigVersion;
 import io.registry.server.core.model.config.Precondition;
+import io.registry.server.core.model.config.WriteAction;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param message the reason for the change, which each of its versions keeps; may be empty
  */
-public record ChangeSet(List<Item> items, String message) {
+public record ChangeSet(List<Item> items, String message, WriteAction action) {
 
     /** Other writes wait while a set is stored and applied, and these limits keep that short. */
     public static final int ENTRIES_MAX = 2_500;
@@ -40,6 +41,18 @@ public record ChangeSet(List<Item> items, String message) {
                         "each once, and all in one namespace");
             }
         }
+    }
+
+    /** A set that only stores versions again is a restore. */
+    public ChangeSet(List<Item> items, String message) {
+        this(
+                items,
+                message,
+                items.stream().allMatch(item -> item.version() != null) ? WriteAction.RESTORE : WriteAction.NONE);
+    }
+
+    public ChangeSet doing(WriteAction other) {
+        return new ChangeSet(items, message, other);
     }
 
     /** Divides items, in their order, into the fewest sets that keep the limits. */

@@ -86,7 +86,7 @@ public final class ChangeSets {
      */
     public Checked check(Origin origin, ChangeSet set, Consumer<ConfigKey> denial) {
         PersistentState state = store.state();
-        WriteContext context = history.context(origin, set.message());
+        WriteContext context = history.context(origin, set.message(), set.action());
         List<ConfigStep> steps = new ArrayList<>();
         List<Outcome> outcomes = new ArrayList<>();
         for (Item item : set.items()) {

@@ -13,6 +13,7 @@ import io.registry.server.core.model.config.ConfigVersion;
 import io.registry.server.core.model.config.GrayClient;
 import io.registry.server.core.model.config.GrayRelease;
 import io.registry.server.core.model.config.Precondition;
+import io.registry.server.core.model.config.WriteAction;
 import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.ConfigCommand;
 import io.registry.server.core.persistent.PersistentLog;
@@ -292,11 +293,12 @@ public final class ConfigOperator {
                         UntrustedText.sanitize(version.address()),
                         version.atMillis()))
                 .toList();
-        return imported.create(key, edit, past, history.context(origin)).thenAccept(result -> {
-            if (result == CommandResult.CONFLICT) {
-                throw Fault.CONFLICT.error(key + ": exists (expected: a new entry)");
-            }
-        });
+        return imported.create(key, edit, past, history.context(origin, "", WriteAction.IMPORT))
+                .thenAccept(result -> {
+                    if (result == CommandResult.CONFLICT) {
+                        throw Fault.CONFLICT.error(key + ": exists (expected: a new entry)");
+                    }
+                });
     }
 
     /** A text with a key stays as it was, even if that does not decrypt it. */

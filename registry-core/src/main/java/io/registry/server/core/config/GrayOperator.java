@@ -12,6 +12,7 @@ import io.registry.server.core.model.config.GrayRelease;
 import io.registry.server.core.model.config.GrayReleases;
 import io.registry.server.core.model.config.GrayRule;
 import io.registry.server.core.model.config.Precondition;
+import io.registry.server.core.model.config.WriteAction;
 import io.registry.server.core.model.config.WriteContext;
 import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.ConfigCommand;
@@ -97,10 +98,15 @@ public final class GrayOperator {
         GrayRules.name(name);
         ConfigTexts texts = store.state().texts(key);
         ConfigEdit edit = draft.text() == null ? null : checks.admit(List.of(draft), () -> checked(texts, name, draft));
-        if (edit != null && texts.gray().named(name) == null) {
+        GrayRelease present = texts.gray().named(name);
+        if (edit != null && present == null) {
             checks.admit(1);
         }
-        WriteContext context = history.context(origin, draft.message());
+        boolean widens = present != null
+                && rule != null
+                && !rule.equals(present.rule())
+                && (edit == null || edit.md5().equals(present.entry().md5()));
+        WriteContext context = history.context(origin, draft.message(), widens ? WriteAction.WIDEN : WriteAction.NONE);
         return log.propose(new ConfigCommand.PublishGray(key, name, rule, edit, condition, context))
                 .thenAccept(result -> {
                     if (result == CommandResult.CONFLICT
@@ -156,7 +162,8 @@ public final class GrayOperator {
             Precondition.Cas condition,
             String message,
             ForcedRefresh refresh) {
-        WriteContext context = history.context(origin, message).forcing(refresh);
+        WriteContext context =
+                history.context(origin, message, WriteAction.STOP).forcing(refresh);
         return log.propose(new ConfigCommand.StopGray(key, GrayRules.name(name), condition, context))
                 .thenAccept(result -> checkDone(result, key, name));
     }
@@ -170,8 +177,8 @@ public final class GrayOperator {
                             .filter(each -> releases.named(each) != null)
                             .findFirst()
                             .orElse(names.get(0));
-                    return log.propose(
-                            new ConfigCommand.StopGray(key, name, condition, history.context(origin, message)));
+                    return log.propose(new ConfigCommand.StopGray(
+                            key, name, condition, history.context(origin, message, WriteAction.STOP)));
                 })
                 .thenAccept(WriteChecks::checkNoConflict);
     }
@@ -190,7 +197,7 @@ public final class GrayOperator {
             Precondition.Exact ofBase,
             String message) {
         GrayRules.name(name);
-        WriteContext context = history.context(origin, message);
+        WriteContext context = history.context(origin, message, WriteAction.PROMOTE);
         return log.whenCurrent(() -> {
                     PersistentState state = store.state();
                     ConfigTexts texts = state.texts(key);

@@ -12,10 +12,12 @@ import io.registry.server.core.model.config.ConfigVersion;
 import io.registry.server.core.model.config.ForcedRefresh;
 import io.registry.server.core.model.config.GrayRelease;
 import io.registry.server.core.model.config.HistoryRules;
+import io.registry.server.core.model.config.WriteAction;
 import io.registry.server.core.model.config.WriteContext;
 import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.ConfigCommand;
 import io.registry.server.core.persistent.ConfigStep;
+import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.core.persistent.PersistentStore;
@@ -246,7 +248,7 @@ public final class HistoryOperator {
             boolean evenIfIncomplete,
             ForcedRefresh refresh) {
         ConfigNames.namespace(namespace);
-        return rewind(() -> context(origin).forcing(refresh), REWIND_ATTEMPTS, context -> {
+        return rewind(() -> context(origin, "", WriteAction.REWIND).forcing(refresh), REWIND_ATTEMPTS, context -> {
             PersistentState state = store.state();
             Rewind plan = Rewind.plan(state, namespace, atMillis, context.atMillis(), context.rules());
             if (token != null && !token.equals(plan.token())) {
@@ -338,6 +340,12 @@ public final class HistoryOperator {
 
     WriteContext context(Origin origin) {
         return context(origin, "");
+    }
+
+    /** A member of 2.0.0 cannot read an action, so a write has none until the upgrade is finalized. */
+    WriteContext context(Origin origin, String message, WriteAction action) {
+        boolean finalized = FeatureLevel.of(store.state()) >= FeatureLevel.VERSION_2_1;
+        return context(origin, message).doing(finalized ? action : WriteAction.NONE);
     }
 
     WriteContext context(Origin origin, String message) {

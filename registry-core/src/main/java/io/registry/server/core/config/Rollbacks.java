@@ -9,6 +9,7 @@ import io.registry.server.core.model.config.ConfigTexts;
 import io.registry.server.core.model.config.ConfigVersion;
 import io.registry.server.core.model.config.ForcedRefresh;
 import io.registry.server.core.model.config.Precondition;
+import io.registry.server.core.model.config.WriteAction;
 import io.registry.server.core.persistent.ConfigCommand.ChangeConfigs;
 import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.core.persistent.PersistentState;
@@ -82,7 +83,7 @@ public record Rollbacks(PersistentStore store, ConfigOperator configuration) {
                             + " (expected: the later changes undone first); nothing was changed",
                     names(changed));
         }
-        return new ChangeSet(items, message.isEmpty() ? UNDO_OF + id : message);
+        return new ChangeSet(items, message.isEmpty() ? UNDO_OF + id : message, WriteAction.UNDO);
     }
 
     /** Returns whether an entry is as the change has left it, or as it was before. */

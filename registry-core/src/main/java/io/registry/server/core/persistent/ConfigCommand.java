@@ -36,7 +36,9 @@ public sealed interface ConfigCommand extends PersistentCommand {
 
         @Override
         default int featureLevel() {
-            return context().refresh() == ForcedRefresh.NONE ? FeatureLevel.BASELINE : FeatureLevel.VERSION_2_1;
+            return context().refresh() == ForcedRefresh.NONE
+                    ? FeatureLevel.ofAction(context().action())
+                    : FeatureLevel.VERSION_2_1;
         }
 
         /** A forced refresh reaches the members even if the content is stored already. */
@@ -207,6 +209,11 @@ public sealed interface ConfigCommand extends PersistentCommand {
     /** Adds a version from a backup, unless its id is taken. What happened after that backup is unknown. */
     record RestoreVersion(ConfigVersion version) implements ConfigCommand {
         @Override
+        public int featureLevel() {
+            return FeatureLevel.ofAction(version.action());
+        }
+
+        @Override
         public PersistentChange applyTo(StateEditor editor) {
             ConfigHistory history = editor.state().history();
             if (history.version(version.id()) != null) {
@@ -239,7 +246,7 @@ public sealed interface ConfigCommand extends PersistentCommand {
             implements OfEntry {
         @Override
         public int featureLevel() {
-            return FeatureLevel.ofGrayName(name);
+            return Math.max(FeatureLevel.ofGrayName(name), OfEntry.super.featureLevel());
         }
 
         @Override

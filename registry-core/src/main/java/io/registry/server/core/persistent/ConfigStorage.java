@@ -17,6 +17,7 @@ import io.registry.server.core.model.config.GrayRule;
 import io.registry.server.core.model.config.HistoryMarks;
 import io.registry.server.core.model.config.HistoryRules;
 import io.registry.server.core.model.config.Precondition;
+import io.registry.server.core.model.config.WriteAction;
 import io.registry.server.core.model.config.WriteContext;
 import io.registry.server.core.persistent.ConfigCommand.ChangeConfigs;
 import io.registry.server.core.persistent.ConfigCommand.DeleteConfig;
@@ -329,6 +330,7 @@ public final class ConfigStorage {
             List.of(HistoryRules.LEVEL_3, HistoryRules.LEVEL_5, HistoryRules.LEVEL_12, HistoryRules.LEVEL_13);
     private static final List<ForcedRefresh> REFRESHES =
             List.of(ForcedRefresh.NONE, ForcedRefresh.CONTENTS, ForcedRefresh.ALL);
+    private static final List<WriteAction> ACTIONS = List.of(WriteAction.values());
 
     private ConfigStorage() {}
 
@@ -466,6 +468,7 @@ public final class ConfigStorage {
                 .setRules(toMessage(context.rules()))
                 .setMessage(context.message())
                 .setRefresh(REFRESHES.indexOf(context.refresh()))
+                .setAction(ACTIONS.indexOf(context.action()))
                 .build();
     }
 
@@ -479,7 +482,8 @@ public final class ConfigStorage {
                 context.getBytesMax(),
                 rules(context.getRules()),
                 context.getMessage(),
-                Messages.constant("forced refresh", REFRESHES, context.getRefresh()));
+                Messages.constant("forced refresh", REFRESHES, context.getRefresh()),
+                Messages.constant("action", ACTIONS, context.getAction()));
     }
 
     private static int toMessage(HistoryRules rules) {
@@ -499,7 +503,8 @@ public final class ConfigStorage {
                 .setUser(version.user())
                 .setAddress(version.address())
                 .setAtMillis(version.atMillis())
-                .setMessage(version.message());
+                .setMessage(version.message())
+                .setAction(ACTIONS.indexOf(version.action()));
         if (version.gray() != null) {
             out.setGray(toMessage(version.gray()));
         }
@@ -522,7 +527,8 @@ public final class ConfigStorage {
                 version.getAtMillis(),
                 version.getMessage(),
                 version.hasGray() ? fromMessage(version.getGray()) : null,
-                version.hasChangeSet() ? new ChangeSetMark(mark.getId(), mark.getEntries()) : null);
+                version.hasChangeSet() ? new ChangeSetMark(mark.getId(), mark.getEntries()) : null,
+                Messages.constant("action", ACTIONS, version.getAction()));
     }
 
     private static PersistentProto.GrayRule toMessage(GrayRule rule) {

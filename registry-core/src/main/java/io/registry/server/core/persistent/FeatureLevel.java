@@ -1,6 +1,7 @@
 package io.registry.server.core.persistent;
 
 import io.registry.server.core.model.Fault;
+import io.registry.server.core.model.config.WriteAction;
 
 /**
  * Versions of what members can store. A member halts at a command that it does not know, so a command may be proposed
@@ -59,6 +60,10 @@ public final class FeatureLevel {
     /** A member of 2.0.0 could not stop a release with a longer name, or other letters. This goes in 2.2.0. */
     static int ofGrayName(String name) {
         return name.matches("[\\w.:-]{1,64}") ? BASELINE : VERSION_2_1;
+    }
+
+    static int ofAction(WriteAction action) {
+        return action == WriteAction.NONE ? BASELINE : VERSION_2_1;
     }
 
     /** Returns the command that commits a level. */

@@ -17,6 +17,7 @@ import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigVersion;
 import io.registry.server.core.model.config.ForcedRefresh;
 import io.registry.server.core.model.config.Precondition;
+import io.registry.server.core.model.config.WriteAction;
 import io.registry.server.core.persistent.BoundedLog;
 import io.registry.server.core.persistent.CommandCodec;
 import io.registry.server.core.persistent.CommandResult;
@@ -207,6 +208,21 @@ class ChangeSetsTest {
 
         assertThat(first.entry().hasContentOf(Objects.requireNonNull(configuration.get(A))))
                 .isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"14, NONE, NONE", "15, REWIND, RESTORE"})
+    void anActionIsRecordedOnceTheUpgradeIsFinalized(int level, WriteAction rewind, WriteAction restore) {
+        store.apply(FeatureLevel.commit(level));
+        write(Item.put(A, Precondition.ABSENT, draft("a")));
+
+        committed(configuration.history().rewind(ALICE, "", 0, null, true, ForcedRefresh.NONE));
+        write(Item.restore(
+                Precondition.ABSENT, store.state().history().versions(A).get(0)));
+
+        assertThat(store.state().history().versions(A))
+                .map(ConfigVersion::action)
+                .containsExactly(restore, rewind, WriteAction.NONE);
     }
 
     @Test

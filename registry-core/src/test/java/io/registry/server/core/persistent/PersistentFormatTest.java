@@ -22,6 +22,7 @@ import io.registry.server.core.model.config.GrayRule;
 import io.registry.server.core.model.config.HistoryRules;
 import io.registry.server.core.model.config.Losses;
 import io.registry.server.core.model.config.Precondition;
+import io.registry.server.core.model.config.WriteAction;
 import io.registry.server.core.model.config.WriteContext;
 import io.registry.server.core.model.naming.CheckRule;
 import io.registry.server.core.model.naming.ClusterConfig;
@@ -368,6 +369,29 @@ class PersistentFormatTest {
 
         assertThat(CommandCodec.decode(ByteBuffer.wrap(bytes))).isEqualTo(command);
         assertThat(command.featureLevel()).isEqualTo(15);
+    }
+
+    @Test
+    void anActionKeepsItsBytesAndItsLevel() throws IOException {
+        var delete = new ConfigCommand.DeleteConfig(CONFIG, CONTEXT.doing(WriteAction.UNDO));
+        PersistentStore store = new PersistentStore();
+        store.apply(PUBLISH);
+        store.apply(delete);
+        var restore = new ConfigCommand.RestoreVersion(
+                store.state().history().versions(CONFIG).get(0));
+        var widen = new ConfigCommand.PublishGray(
+                CONFIG, "canary", null, null, Precondition.ANY, CONTEXT.doing(WriteAction.WIDEN));
+
+        for (PersistentCommand command : List.of(delete, restore, widen)) {
+            byte[] bytes = Golden.verified(
+                    "command." + command.getClass().getSimpleName() + ".action", CommandCodec.encode(command));
+
+            assertThat(CommandCodec.decode(ByteBuffer.wrap(bytes))).isEqualTo(command);
+            assertThat(command.featureLevel()).isEqualTo(15);
+        }
+        assertThat(List.of(WriteAction.values()))
+                .map(WriteAction::externalName)
+                .startsWith("none", "restore", "undo", "rewind", "import", "clone", "promote", "stop", "widen");
     }
 
     @Test

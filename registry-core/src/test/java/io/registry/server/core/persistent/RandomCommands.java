@@ -8,6 +8,7 @@ import io.registry.server.core.model.config.GrayRule;
 import io.registry.server.core.model.config.HistoryRules;
 import io.registry.server.core.model.config.Losses;
 import io.registry.server.core.model.config.Precondition;
+import io.registry.server.core.model.config.WriteAction;
 import io.registry.server.core.model.naming.HealthCheck;
 import io.registry.server.core.model.naming.OverrideTarget;
 import io.registry.server.testkit.RandomText;
@@ -118,6 +119,8 @@ public final class RandomCommands {
             return random.nextInt(3) == 0 ? Precondition.ANY : Precondition.ofExpectedMd5(text());
         } else if (type == ForcedRefresh.class) {
             return REFRESHES.get(random.nextInt(REFRESHES.size()));
+        } else if (type == WriteAction.class) {
+            return WriteAction.values()[random.nextInt(WriteAction.values().length)];
         } else if (type == GrayRule.class) {
             return switch (random.nextInt(3)) {
                 case 0 -> new GrayRule(text(), GrayRule.Kind.ADDRESSES, "127.0.0.1,fd00::/" + random.nextInt(129));

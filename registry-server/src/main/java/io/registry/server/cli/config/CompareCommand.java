@@ -102,7 +102,7 @@ public final class CompareCommand implements Subcommand {
         ArrayNode json = JsonNodeFactory.instance.arrayNode();
         Progress progress = new Progress(terminal, "comparing");
         RemoteServer remote = server.connect(terminal);
-        int entries = Scans.follow(remote, call, progress, row -> {
+        Scans.Totals totals = Scans.follow(remote, call, progress, row -> {
             differing++;
             if (secrets.masks(terminal) == Masks.LOG) {
                 row.path("keys").forEach(key -> maskForLog(Json.text(row, "dataId"), key));
@@ -113,6 +113,7 @@ public final class CompareCommand implements Subcommand {
                 show(progress, row);
             }
         });
+        int entries = totals.entries();
         if (entries == 0) {
             throw new CommandFailure("nothing to compare in " + here + " and " + there
                     + " (expected: entries that you may read in both)");
@@ -126,20 +127,10 @@ public final class CompareCommand implements Subcommand {
             terminal.printJson(json);
         }
         terminal.note(differing + " of " + entries + " entries differ");
-        if (!renamed) {
-            noteUnreadable(terminal, remote, call);
+        if (totals.notCompared() > 0) {
+            terminal.note("not compared, since you may read them in only one namespace: " + totals.notCompared());
         }
         return differing == 0 ? 0 : 1;
-    }
-
-    private static void noteUnreadable(Terminal terminal, RemoteServer remote, Call byKey)
-            throws IOException, InterruptedException {
-        Call counts =
-                Call.get(ConfigClient.V3 + "/compare").with(byKey.params()).with("pageSize", 1);
-        int count = remote.call(counts).path("notCompared").asInt(0);
-        if (count > 0) {
-            terminal.note("not compared, since you may read them in only one namespace: " + count);
-        }
     }
 
     /** The server masks for a screen. */

@@ -60,7 +60,7 @@ public final class GrepCommand implements Subcommand {
                 .with("showSecrets", secrets.areShown());
         ArrayNode json = JsonNodeFactory.instance.arrayNode();
         Progress progress = new Progress(terminal, "searching");
-        int entries = Scans.follow(server.connect(terminal), call, progress, row -> {
+        Scans.Totals totals = Scans.follow(server.connect(terminal), call, progress, row -> {
             progress.close();
             show(terminal, row, json);
         });
@@ -68,7 +68,7 @@ public final class GrepCommand implements Subcommand {
             terminal.printJson(json);
         }
         if (!found) {
-            terminal.note("no line mentions it; entries that you may read there: " + entries);
+            terminal.note("no line mentions it; entries that you may read there: " + totals.entries());
         }
         return found ? 0 : 1;
     }

@@ -6,6 +6,7 @@ import io.registry.server.cli.shell.Table;
 import io.registry.server.cli.shell.Terminal;
 import io.registry.server.cli.shell.UsageError;
 import io.registry.server.core.model.config.ConfigKey;
+import io.registry.server.core.model.config.WriteAction;
 import io.registry.server.remote.Entry;
 import io.registry.server.remote.Json;
 import java.io.IOException;
@@ -28,12 +29,18 @@ import tools.jackson.databind.node.ObjectNode;
         },
         footer = {
             "registry config history -n prod ORDERS/orders.yaml --diff",
+            "registry config history -n prod ORDERS/orders.yaml --action promote",
             "registry config history -n prod --set 9f2c4e0a1b7d3c55"
         })
 public final class HistoryCommand extends ConfigCommand {
 
     private static final Map<String, String> CHANGES = Map.of("I", "created", "U", "updated", "D", "deleted");
     private static final Map<String, String> GRAY_CHANGES = Map.of("I", "started", "U", "updated", "D", "ended");
+
+    private static final List<String> ACTIONS = Stream.of(WriteAction.values())
+            .filter(each -> each != WriteAction.NONE)
+            .map(WriteAction::externalName)
+            .toList();
 
     /** The server's rows also have these under the other names that Nacos gives them. */
     private static final String[] FIELDS = {
@@ -50,7 +57,8 @@ public final class HistoryCommand extends ConfigCommand {
         "modifyTime",
         "message",
         "changeSetId",
-        "changeSetEntries"
+        "changeSetEntries",
+        "action"
     };
 
     @Parameters(arity = "0..1", paramLabel = "ENTRY", description = "DATA-ID, or GROUP/DATA-ID.")
@@ -64,6 +72,13 @@ public final class HistoryCommand extends ConfigCommand {
 
     @Option(names = "--set", paramLabel = "ID", description = "A change set, instead of ENTRY.")
     private String changeSet = "";
+
+    @Option(
+            names = "--action",
+            paramLabel = "ACTION",
+            description =
+                    "Only the changes made by restore (or rollback), undo, rewind, import, clone, promote, stop or widen.")
+    private String action = "";
 
     @Option(names = "--diff", description = "Shows what each change did to the text.")
     private boolean differences;
@@ -80,6 +95,10 @@ public final class HistoryCommand extends ConfigCommand {
             throw new UsageError("ENTRY or --set: " + (changeSet.isEmpty() ? "missing" : "both are given")
                     + " (expected: one of them)");
         }
+        String wanted = action.equals("rollback") ? WriteAction.RESTORE.externalName() : action;
+        if (!wanted.isEmpty() && !ACTIONS.contains(wanted)) {
+            throw new UsageError("--action: " + action + " (expected: one of " + String.join(", ", ACTIONS) + ")");
+        }
         String within = namespace.get(terminal);
         ConfigKey key = changeSet.isEmpty() ? EntryCommand.parse(within, group, name) : null;
         EntryStore store = store(terminal);
@@ -93,6 +112,9 @@ public final class HistoryCommand extends ConfigCommand {
         }
         List<JsonNode> rows = new ArrayList<>();
         for (Entry version : found) {
+            if (!wanted.isEmpty() && !wanted.equals(version.field("action"))) {
+                continue;
+            }
             String kind = version.operation();
             ObjectNode row = version.json().asObject().deepCopy().retain(FIELDS).put("opType", kind);
             row.put("change", (version.field("grayName").isEmpty() ? CHANGES : GRAY_CHANGES).getOrDefault(kind, ""));
@@ -100,6 +122,9 @@ public final class HistoryCommand extends ConfigCommand {
                 row.put("diff", versions.difference(key == null ? version : versions.detail(key, version.id()), false));
             }
             rows.add(row);
+        }
+        if (rows.isEmpty() && !wanted.isEmpty()) {
+            terminal.note("none of the " + found.size() + " changes is recorded as " + wanted);
         }
         if (differences && !format.isJson()) {
             rows.forEach(row -> print(terminal, row));
@@ -137,7 +162,9 @@ public final class HistoryCommand extends ConfigCommand {
 
     private static String change(JsonNode row) {
         String release = Json.text(row, "grayName");
-        return (release.isEmpty() ? "" : "gray " + release + " ") + Json.text(row, "change");
+        return (release.isEmpty() ? "" : "gray " + release + " ")
+                + Json.text(row, "change")
+                + (row.has("action") ? " (" + Json.text(row, "action") + ")" : "");
     }
 
     private static String changeSet(JsonNode row) {

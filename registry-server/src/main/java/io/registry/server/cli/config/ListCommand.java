@@ -44,7 +44,8 @@ public final class ListCommand extends ConfigCommand {
         List<JsonNode> rows = new ArrayList<>();
         if (unlistened) {
             Call scan = Call.get(ConfigClient.V3 + "/unlistened").with(call.params());
-            int entries = Scans.follow(client.server(), scan, new Progress(terminal, "asking the members"), rows::add);
+            int entries = Scans.follow(client.server(), scan, new Progress(terminal, "asking the members"), rows::add)
+                    .entries();
             terminal.note(
                     rows.size() + " of " + entries + " entries have no listener now. They may still be read, as by"
                             + " a job, a stopped application, or one that reads only at its start");

@@ -14,10 +14,14 @@ final class Scans {
 
     private Scans() {}
 
-    /** Passes on each row, and returns the number of entries that the server has looked at. */
-    static int follow(RemoteServer server, Call call, Progress progress, Consumer<JsonNode> rows)
+    /** The sums over all parts: the entries that the server has looked at, and those that a comparison has left out. */
+    record Totals(int entries, int notCompared) {}
+
+    /** Passes on each row. */
+    static Totals follow(RemoteServer server, Call call, Progress progress, Consumer<JsonNode> rows)
             throws IOException, InterruptedException {
         int entries = 0;
+        int notCompared = 0;
         String cursor = "";
         try (progress) {
             do {
@@ -29,10 +33,11 @@ final class Scans {
                 }
                 part.path("rows").forEach(rows);
                 entries += part.path("entries").asInt(0);
+                notCompared += part.path("notCompared").asInt(0);
                 progress.show(entries + " entries");
                 cursor = Json.text(part, "cursor");
             } while (!cursor.isEmpty());
         }
-        return entries;
+        return new Totals(entries, notCompared);
     }
 }

@@ -4,10 +4,13 @@ import io.registry.server.cli.shell.Printable;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.remote.Call;
 import io.registry.server.remote.Entry;
+import io.registry.server.remote.Json;
 import io.registry.server.remote.RemoteException;
 import io.registry.server.syntax.Masks;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Reads the versions of entries, and shows their differences. */
 record Versions(EntryStore store, Masks masks) {
@@ -43,7 +46,22 @@ record Versions(EntryStore store, Masks masks) {
                 !(detail.field("originalEncryptedDataKey") + detail.field("updatedEncryptedDataKey")).isEmpty();
         return undone
                 ? goingBack(detail.key(""), encrypted, after, before)
-                : difference(detail.key(""), encrypted, before, after);
+                : ruleChange(detail) + difference(detail.key(""), encrypted, before, after);
+    }
+
+    private static String ruleChange(Entry detail) {
+        String before = rule(detail.field("originalExtInfo"));
+        String after = rule(detail.field("updateExtInfo"));
+        return before.isEmpty() || after.isEmpty() || before.equals(after)
+                ? ""
+                : line(detail.name(), "another rule, " + before + " -> " + after);
+    }
+
+    /** Nacos's format has the rule as JSON text within JSON text. Empty for a base text. */
+    private static String rule(String extInfo) {
+        JsonMapper mapper = JsonMapper.shared();
+        JsonNode rule = mapper.readTree(Json.text(mapper.readTree(extInfo), "gray_rule"));
+        return (Json.text(rule, "type") + " " + Json.text(rule, "expr")).strip();
     }
 
     /** Shows what happens if an entry gets the text that a version holds. Null stands for an absent entry. */

@@ -179,7 +179,8 @@ public final class ConfigHistory {
                 atMillis,
                 context.message(),
                 gray,
-                changeSet));
+                changeSet,
+                context.action()));
         history = history.with(history.marks.recording(atMillis));
         for (EntryVersions own = history.versionsOf(key);
                 history.mustShorten(own, context);

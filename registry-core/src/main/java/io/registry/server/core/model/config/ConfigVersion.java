@@ -23,7 +23,8 @@ public record ConfigVersion(
         long atMillis,
         String message,
         @Nullable GrayRule gray,
-        @Nullable ChangeSetMark changeSet) {
+        @Nullable ChangeSetMark changeSet,
+        WriteAction action) {
 
     /** A single write of the plain text. */
     public ConfigVersion(
@@ -35,7 +36,7 @@ public record ConfigVersion(
             String address,
             long atMillis,
             String message) {
-        this(id, key, change, entry, user, address, atMillis, message, null, null);
+        this(id, key, change, entry, user, address, atMillis, message, null, null, WriteAction.NONE);
     }
 
     public enum Change {
@@ -57,6 +58,16 @@ public record ConfigVersion(
     /** Returns an equal version that holds these objects instead of its own. */
     public ConfigVersion sharing(ConfigKey equalKey, @Nullable ConfigEntry other) {
         return new ConfigVersion(
-                id, equalKey, change, entry.sharingText(other), user, address, atMillis, message, gray, changeSet);
+                id,
+                equalKey,
+                change,
+                entry.sharingText(other),
+                user,
+                address,
+                atMillis,
+                message,
+                gray,
+                changeSet,
+                action);
     }
 }

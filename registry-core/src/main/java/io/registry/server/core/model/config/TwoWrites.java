@@ -91,6 +91,7 @@ public final class TwoWrites {
                         ? last.message().substring(Math.min(last.message().length(), SECOND.length() + 2))
                         : last.message(),
                 first.gray(),
-                first.changeSet());
+                first.changeSet(),
+                last.action());
     }
 }

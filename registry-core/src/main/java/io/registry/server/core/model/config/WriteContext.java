@@ -20,9 +20,10 @@ public record WriteContext(
         long bytesMax,
         HistoryRules rules,
         String message,
-        ForcedRefresh refresh) {
+        ForcedRefresh refresh,
+        WriteAction action) {
 
-    /** A context that forces no refresh. */
+    /** The context of an ordinary write, which forces no refresh. */
     public WriteContext(
             String user,
             String address,
@@ -32,7 +33,17 @@ public record WriteContext(
             long bytesMax,
             HistoryRules rules,
             String message) {
-        this(user, address, atMillis, writeId, versionsMax, bytesMax, rules, message, ForcedRefresh.NONE);
+        this(
+                user,
+                address,
+                atMillis,
+                writeId,
+                versionsMax,
+                bytesMax,
+                rules,
+                message,
+                ForcedRefresh.NONE,
+                WriteAction.NONE);
     }
 
     /** A context without a message. */
@@ -53,14 +64,20 @@ public record WriteContext(
     }
 
     public WriteContext withWriteId(long other) {
-        return new WriteContext(user, address, atMillis, other, versionsMax, bytesMax, rules, message, refresh);
+        return new WriteContext(user, address, atMillis, other, versionsMax, bytesMax, rules, message, refresh, action);
     }
 
     public WriteContext at(long otherMillis) {
-        return new WriteContext(user, address, otherMillis, writeId, versionsMax, bytesMax, rules, message, refresh);
+        return new WriteContext(
+                user, address, otherMillis, writeId, versionsMax, bytesMax, rules, message, refresh, action);
     }
 
     public WriteContext forcing(ForcedRefresh other) {
-        return new WriteContext(user, address, atMillis, writeId, versionsMax, bytesMax, rules, message, other);
+        return new WriteContext(user, address, atMillis, writeId, versionsMax, bytesMax, rules, message, other, action);
+    }
+
+    public WriteContext doing(WriteAction other) {
+        return new WriteContext(
+                user, address, atMillis, writeId, versionsMax, bytesMax, rules, message, refresh, other);
     }
 }

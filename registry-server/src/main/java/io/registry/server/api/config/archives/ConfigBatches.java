@@ -12,6 +12,7 @@ import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.core.config.Draft;
 import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.config.ConfigKey;
+import io.registry.server.core.model.config.WriteAction;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Param;
 import io.registry.server.http.ParamGroup;
@@ -170,6 +171,6 @@ public final class ConfigBatches {
                 throw outside("ids", key, namespace);
             }
         }
-        ConfigImport.bulk(calls, policy, call).remove(keys, message);
+        ConfigImport.bulk(calls, policy, call, WriteAction.NONE).remove(keys, message);
     }
 }

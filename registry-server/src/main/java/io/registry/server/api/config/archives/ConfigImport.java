@@ -16,6 +16,7 @@ import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.core.config.Draft;
 import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.config.ConfigKey;
+import io.registry.server.core.model.config.WriteAction;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.NacosDialect;
 import io.registry.server.http.Param;
@@ -116,7 +117,7 @@ public final class ConfigImport {
                     UntrustedText.sanitize(archive.unrecognized().iterator().next()),
                     "an entry named group/dataId that agrees with the metadata, or skipInvalid=true");
         }
-        return store(policy, archive);
+        return store(policy, archive, WriteAction.IMPORT);
     }
 
     public ImportPreview preview(ArchiveSyntax syntax) {
@@ -135,16 +136,19 @@ public final class ConfigImport {
 
     /** Stores copies of entries as if they came from an archive. They must have been checked. */
     Report copy(Map<ConfigKey, Draft> entries) {
-        return store(policy(new Upload(call).text(POLICY, Policy.ABORT.name())), ConfigArchive.of(entries));
+        return store(
+                policy(new Upload(call).text(POLICY, Policy.ABORT.name())),
+                ConfigArchive.of(entries),
+                WriteAction.CLONE);
     }
 
-    private Report store(Policy policy, ConfigArchive archive) {
+    private Report store(Policy policy, ConfigArchive archive, WriteAction action) {
         String token = call.params().get(TOKEN);
         if (token != null && policy == Policy.ABORT) {
             throw POLICY.refusal(policy.name(), "SKIP or OVERWRITE beside a token");
         }
         call.await(calls.configuration().catchUp());
-        BulkChange.Imported result = bulk(calls, access, call).store(archive.entries(), policy, token);
+        BulkChange.Imported result = bulk(calls, access, call, action).store(archive.entries(), policy, token);
         if (call.params().get(STRICT) && !result.failed().isEmpty()) {
             ConfigKey first = result.failed().get(0);
             String text = "existing entries: " + result.failed().size() + ", such as " + first.group() + "/"
@@ -169,12 +173,12 @@ public final class ConfigImport {
     }
 
     /** Returns a change whose sets are authorized, audited and awaited as those of this call. */
-    static BulkChange bulk(ConfigCalls calls, AccessPolicy access, HttpCall call) {
+    static BulkChange bulk(ConfigCalls calls, AccessPolicy access, HttpCall call, WriteAction action) {
         ChangeSetCalls sets = new ChangeSetCalls(calls, access);
         return new BulkChange(
                 calls.configuration(),
                 call.origin(),
-                set -> call.await(sets.apply(sets.check(call, set, Rule.OPERATE), calls.auditor(call))));
+                set -> call.await(sets.apply(sets.check(call, set.doing(action), Rule.OPERATE), calls.auditor(call))));
     }
 
     private static @Nullable List<Name> names(Collection<ConfigKey> keys) {

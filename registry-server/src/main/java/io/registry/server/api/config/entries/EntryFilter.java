@@ -49,7 +49,7 @@ public record EntryFilter(
             "search",
             "With blur, the default, filters are patterns, and the namespace * searches all that you may read; with accurate or any other value, they match exactly.");
 
-    private static final Param<String> KEYWORD = Param.text(
+    public static final Param<String> KEYWORD = Param.text(
                     "keyword",
                     "Only entries whose name, group, description, application or one of whose tags contains this, in any case; * matches any text.")
             .where(text -> text.length() <= PATTERN_MAX, "at most " + PATTERN_MAX + " characters");
@@ -97,7 +97,11 @@ public record EntryFilter(
                     criteria(
                             "Only entries with one of these tags, separated by commas" + PATTERN,
                             ConfigOperator::tags,
-                            (key, entry) -> entry.tags(),
+                            // 2.0.0 has stored a list with Chinese commas as one tag.
+                            (key, entry) -> entry.tags().stream()
+                                    .flatMap(tag -> Stream.of(tag.split("，")))
+                                    .map(String::strip)
+                                    .toList(),
                             "configTags",
                             "config_tags"),
                     criteria(
@@ -183,7 +187,7 @@ public record EntryFilter(
         return key.compareTo(new ConfigKey(key.namespace(), names[0], names[1]));
     }
 
-    private static boolean mentions(ConfigKey key, ConfigEntry entry, Predicate<String> keyword) {
+    public static boolean mentions(ConfigKey key, ConfigEntry entry, Predicate<String> keyword) {
         return Stream.of(key.dataId(), key.group(), entry.description(), entry.application())
                         .anyMatch(keyword)
                 || entry.tags().stream().anyMatch(keyword);

@@ -13,6 +13,7 @@ import io.registry.server.core.config.Draft;
 import io.registry.server.core.config.Heal;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.Precondition;
+import io.registry.server.core.model.config.WriteAction;
 import io.registry.server.http.Access;
 import io.registry.server.http.Cost;
 import io.registry.server.http.HttpCall;
@@ -39,6 +40,12 @@ public final class ChangeSetRoutes {
     private static final Param.Given<Boolean> AS_READER = Param.bool(
                     "asReader", "If true, each entry needs the permission to read it, and not that to write it.")
             .orElse(false);
+
+    private static final Param<WriteAction> ACTION = Param.choice(
+            "action",
+            "Says that the texts are copies from elsewhere, which the versions then show.",
+            List.of(WriteAction.IMPORT, WriteAction.CLONE),
+            WriteAction::externalName);
 
     /** Parameters of single writes. Ignoring one would change more than the caller means to. */
     private static final Param<?>[] FOREIGN = Stream.of("casMd5", "tag", "betaIps", "grayName")
@@ -82,7 +89,7 @@ public final class ChangeSetRoutes {
 
     public void addTo(Routes routes) {
         routes.under("/v3/admin/cs/config/changes", Access.PER_ITEM)
-                .post("", applyOperation().params(RollbackCalls.HEAL))
+                .post("", applyOperation().params(RollbackCalls.HEAL, ACTION))
                 .post("/check", checkOperation())
                 .with(Access.ANY_USER)
                 .get("/limits", limitsOperation().costing(Cost.SMALL));
@@ -105,7 +112,9 @@ public final class ChangeSetRoutes {
     }
 
     private Response apply(HttpCall call) {
-        ChangeSet set = read(call, Rule.OPERATE, true);
+        WriteAction action = call.params().get(ACTION);
+        ChangeSet given = read(call, Rule.OPERATE, true);
+        ChangeSet set = action == null ? given : given.doing(action);
         Heal heal = call.params().get(RollbackCalls.HEAL);
         ChangeSets.Checked checked = configuration
                 .checks()
@@ -148,7 +157,11 @@ public final class ChangeSetRoutes {
         call.params().refuse("none, since a set changes base texts, each with its own condition", FOREIGN);
         String namespace = ConfigNames.namespace(call.params().get(ConfigParams.NAMESPACE));
         List<ChangeSet.Item> items = new ArrayList<>();
-        for (EntryChange entry : call.json(Changes.class).entries()) {
+        List<EntryChange> entries = call.json(Changes.class).entries();
+        if (entries.stream().anyMatch(entry -> entry.nid() != null)) {
+            call.await(configuration.catchUp());
+        }
+        for (EntryChange entry : entries) {
             String field = "body.entries[" + items.size() + "].";
             if (conditional && entry.expectedMd5() == null) {
                 throw Params.refusal(field + "expectedMd5", "absent", "the MD5 of the stored text, or empty for none");
@@ -187,7 +200,6 @@ public final class ChangeSetRoutes {
         }
         // A refusal of the id tells of the entry's history.
         EntryAccess.authorize(changeSets.policy(), call, rule, List.of(key));
-        call.await(configuration.catchUp());
         return ChangeSet.Item.restore(condition, configuration.history().restorable(key, nid));
     }
 }

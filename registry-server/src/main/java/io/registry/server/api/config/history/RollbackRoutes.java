@@ -2,8 +2,10 @@ package io.registry.server.api.config.history;
 
 import io.registry.server.api.config.entries.ConfigCalls;
 import io.registry.server.api.config.entries.ConfigParams;
+import io.registry.server.api.config.entries.EntryFilter;
 import io.registry.server.audit.WriteOutcomes;
 import io.registry.server.auth.AccessPolicy;
+import io.registry.server.auth.Glob;
 import io.registry.server.auth.Resource;
 import io.registry.server.core.config.Heal;
 import io.registry.server.core.config.HistoryOperator;
@@ -138,7 +140,7 @@ public final class RollbackRoutes {
         return Operation.of(
                         "Lists the version that restores each deleted entry of a namespace, the newest first.",
                         this::deleted)
-                .params(ConfigParams.NAMESPACE, VersionRoutes.PAGING)
+                .params(ConfigParams.NAMESPACE, EntryFilter.KEYWORD, VersionRoutes.PAGING)
                 .params(FILTERS)
                 .returns(Page.class, VersionRow.class);
     }
@@ -146,8 +148,10 @@ public final class RollbackRoutes {
     private Response deleted(HttpCall call) {
         Params params = unfiltered(call);
         Predicate<ConfigKey> readable = policy.readableEntries(call.caller());
+        Predicate<String> keyword = Glob.containing(params.get(EntryFilter.KEYWORD));
         var deleted = history.deleted(params.get(ConfigParams.NAMESPACE)).stream()
-                .filter(version -> readable.test(version.key()))
+                .filter(version ->
+                        readable.test(version.key()) && EntryFilter.mentions(version.key(), version.entry(), keyword))
                 .toList();
         return ResultBody.success(
                 VersionRow.page(params.get(VersionRoutes.PAGING).of(deleted)));

@@ -12,6 +12,7 @@ import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigVersion;
 import io.registry.server.core.model.config.GrayRule;
 import io.registry.server.core.model.config.TwoWrites;
+import io.registry.server.core.model.config.WriteAction;
 import io.registry.server.core.query.Page;
 import io.registry.server.http.PageBody;
 import io.registry.server.http.RecordJson;
@@ -33,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  * @param changeMessage the same under Nacos's name; left out in a list, as there
  * @param note the part of the message that the server has written, as a fault, and the rest as its text
  * @param changeSetId left out for a single write, like {@code changeSetEntries}
+ * @param action the name of a {@link WriteAction}; left out if the version has none
  */
 @JsonInclude(JsonInclude.Include.ALWAYS)
 record VersionRow(
@@ -62,7 +64,8 @@ record VersionRow(
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String changeMessage,
         @JsonInclude(JsonInclude.Include.NON_NULL) Fault.@Nullable Note note,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String changeSetId,
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Integer changeSetEntries) {
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Integer changeSetEntries,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String action) {
 
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern(
                     "uuuu-MM-dd'T'HH:mm:ss.SSSxxx", Locale.ROOT)
@@ -112,7 +115,8 @@ record VersionRow(
                 text == null ? null : message,
                 note(version.message()),
                 mark == null ? null : mark.id(),
-                mark == null ? null : mark.entries());
+                mark == null ? null : mark.entries(),
+                version.action() == WriteAction.NONE ? null : version.action().externalName());
     }
 
     /** Writes a page of versions without their texts. */

@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -98,6 +99,13 @@ public final class NamespaceComparison {
             @Nullable List<KeyComparison.Difference> keys,
             int omitted) {}
 
+    /** An {@link EntryScan} that also counts what a {@link Report} calls {@code notCompared}, within this part. */
+    record KeyScan(
+            List<KeyRow> rows,
+            int entries,
+            @Nullable String cursor,
+            @Nullable Long notCompared) {}
+
     /** What one call parses, and how many entries and keys it returns. */
     private static final double PARSED_CHARS_MAX = 2 << 20;
 
@@ -120,7 +128,7 @@ public final class NamespaceComparison {
                         consistentIfAsked.apply(call -> compareByKey(call, sameNames(call))))
                 .costing(ConfigParams::costOfScan)
                 .params(EntryFilter.PARAMS, OTHER, EntryScan.SHOW_SECRETS, EntryScan.CURSOR, ConfigParams.CONSISTENT)
-                .returns(EntryScan.class, KeyRow.class);
+                .returns(KeyScan.class);
     }
 
     /** A route of its own, since an older member would ignore further parameters, and pair equal names. */
@@ -138,7 +146,7 @@ public final class NamespaceComparison {
                         EntryScan.SHOW_SECRETS,
                         EntryScan.CURSOR,
                         ConfigParams.CONSISTENT)
-                .returns(EntryScan.class, KeyRow.class);
+                .returns(KeyScan.class);
     }
 
     private static Pairing sameNames(HttpCall call) {
@@ -146,7 +154,10 @@ public final class NamespaceComparison {
                 call.params().get(EntryFilter.PARAMS).scope(), call.params().get(OTHER));
     }
 
-    /** Returns the names to compare in order, as keys of the first side. The route has authorized that one. */
+    /**
+     * Returns the names of the entries that the caller may read on either side, in order, and as keys of the first side. The
+     * route has authorized that one.
+     */
     private Iterator<ConfigKey> names(
             HttpCall call, Pairing pairing, SortedMap<ConfigKey, ConfigEntry> all, ConfigKey first) {
         EntryFilter filter = call.params().get(EntryFilter.PARAMS);
@@ -155,17 +166,16 @@ public final class NamespaceComparison {
         EntryAccess.authorize(policy, call, Rule.BROWSE, List.of(pairing.there()));
         configuration.checkComplete("more to compare");
         Predicate<ConfigKey> readable = policy.readableEntries(call.caller());
-        Predicate<ConfigKey> inBoth = key -> {
-            ConfigKey other = pairing.counterpart(key);
-            return other != null && readable.test(in(start.namespace(), key)) && readable.test(other);
-        };
-        Stream<ConfigKey> ofHere = filter.matches(all.tailMap(start), inBoth).map(Map.Entry::getKey);
+        Stream<ConfigKey> ofHere = filter.matches(
+                        all.tailMap(start), key -> readable.test(key) && pairing.counterpart(key) != null)
+                .map(Map.Entry::getKey);
         SortedMap<ConfigKey, ConfigEntry> others = ConfigKey.within(there, all);
         Stream<ConfigKey> onlyThere = (pairing.keepsNames() ? others.tailMap(in(there, first)) : others)
                 .entrySet().stream()
+                        .filter(each -> readable.test(each.getKey()))
                         .flatMap(each -> Stream.ofNullable(pairing.reversed().counterpart(each.getKey()))
                                 .map(key -> Map.entry(key, each.getValue())))
-                        .filter(each -> !all.containsKey(each.getKey()) && inBoth.test(each.getKey()))
+                        .filter(each -> !all.containsKey(each.getKey()) || !readable.test(each.getKey()))
                         .filter(filter.test())
                         .map(Map.Entry::getKey)
                         .filter(key -> key.compareTo(start) >= 0);
@@ -177,26 +187,33 @@ public final class NamespaceComparison {
     private Response compareByKey(HttpCall call, Pairing pairing) {
         boolean showSecrets = call.params().get(EntryScan.SHOW_SECRETS);
         SortedMap<ConfigKey, ConfigEntry> all = configuration.all();
-        return RecordJson.success(EntryScan.<KeyRow>of(
-                names(call, pairing, all, EntryScan.first(call)), (key, rows) -> {
-                    ConfigKey otherKey = Objects.requireNonNull(pairing.counterpart(key));
-                    ConfigEntry one = all.get(key);
-                    ConfigEntry other = all.get(otherKey);
-                    if (one == null || other == null) {
-                        rows.add(keyRow(key, otherKey, state(key, one, other), null));
-                        return 1 / ROWS_MAX;
-                    }
-                    Encryption encryption = configuration.encryption();
-                    if (encryption.text(key, one).equals(encryption.text(otherKey, other))) {
-                        return 0;
-                    }
-                    KeyComparison.Result result = byKey.between(key, one, otherKey, other, showSecrets);
-                    if (result == null || !result.keys().isEmpty()) {
-                        rows.add(keyRow(key, otherKey, State.DIFFERENT, result));
-                    }
-                    return (one.content().length() + other.content().length()) / PARSED_CHARS_MAX
-                            + (1 + (result == null ? 0 : result.keys().size())) / ROWS_MAX;
-                }));
+        Predicate<ConfigKey> inBoth = readableInBoth(call, pairing);
+        LongAdder notCompared = new LongAdder();
+        EntryScan<KeyRow> part = EntryScan.of(names(call, pairing, all, EntryScan.first(call)), (key, rows) -> {
+            if (!inBoth.test(key)) {
+                notCompared.increment();
+                return 0;
+            }
+            ConfigKey otherKey = Objects.requireNonNull(pairing.counterpart(key));
+            ConfigEntry one = all.get(key);
+            ConfigEntry other = all.get(otherKey);
+            if (one == null || other == null) {
+                rows.add(keyRow(key, otherKey, state(key, one, other), null));
+                return 1 / ROWS_MAX;
+            }
+            Encryption encryption = configuration.encryption();
+            if (encryption.text(key, one).equals(encryption.text(otherKey, other))) {
+                return 0;
+            }
+            KeyComparison.Result result = byKey.between(key, one, otherKey, other, showSecrets);
+            if (result == null || !result.keys().isEmpty()) {
+                rows.add(keyRow(key, otherKey, State.DIFFERENT, result));
+            }
+            return (one.content().length() + other.content().length()) / PARSED_CHARS_MAX
+                    + (1 + (result == null ? 0 : result.keys().size())) / ROWS_MAX;
+        });
+        return RecordJson.success(new KeyScan(
+                part.rows(), part.entries() - notCompared.intValue(), part.cursor(), unlessZero(notCompared.sum())));
     }
 
     private static KeyRow keyRow(ConfigKey key, ConfigKey other, State state, KeyComparison.@Nullable Result result) {
@@ -215,10 +232,17 @@ public final class NamespaceComparison {
         String there = query.other();
         SortedMap<ConfigKey, ConfigEntry> all = configuration.all();
         Map<State, List<ConfigKey>> found = new EnumMap<>(State.class);
-        names(call, sameNames(call), all, EntryScan.START)
-                .forEachRemaining(key -> found.computeIfAbsent(
-                                state(key, all.get(key), all.get(in(there, key))), any -> new ArrayList<>())
-                        .add(key));
+        Pairing pairing = sameNames(call);
+        Predicate<ConfigKey> inBoth = readableInBoth(call, pairing);
+        LongAdder notCompared = new LongAdder();
+        names(call, pairing, all, EntryScan.START).forEachRemaining(key -> {
+            if (inBoth.test(key)) {
+                found.computeIfAbsent(state(key, all.get(key), all.get(in(there, key))), any -> new ArrayList<>())
+                        .add(key);
+            } else {
+                notCompared.increment();
+            }
+        });
         Function<State, List<ConfigKey>> keys = state -> found.getOrDefault(state, List.of());
         Page<ConfigKey> page = query.paging()
                 .of(
@@ -231,20 +255,15 @@ public final class NamespaceComparison {
                 keys.apply(State.ONLY_THERE).size(),
                 keys.apply(State.EQUAL).size(),
                 PageBody.rows(page, key -> row(key, all.get(key), all.get(in(there, key)))),
-                notCompared(call, query, all)));
+                unlessZero(notCompared.sum())));
     }
 
-    private @Nullable Long notCompared(HttpCall call, Query query, SortedMap<ConfigKey, ConfigEntry> all) {
+    private Predicate<ConfigKey> readableInBoth(HttpCall call, Pairing pairing) {
         Predicate<ConfigKey> readable = policy.readableEntries(call.caller());
-        String here = query.filter().scope().namespace();
-        long count = query.filter()
-                        .matches(all, key -> readable.test(key) && !readable.test(in(query.other(), key)))
-                        .count()
-                + ConfigKey.within(query.other(), all).entrySet().stream()
-                        .filter(each -> readable.test(each.getKey()) && !readable.test(in(here, each.getKey())))
-                        .map(each -> Map.entry(in(here, each.getKey()), each.getValue()))
-                        .filter(query.filter().test())
-                        .count();
+        return key -> readable.test(key) && readable.test(Objects.requireNonNull(pairing.counterpart(key)));
+    }
+
+    private static @Nullable Long unlessZero(long count) {
         return count == 0 ? null : count;
     }
 
