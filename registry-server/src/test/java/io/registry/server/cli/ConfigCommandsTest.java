@@ -644,6 +644,22 @@ class ConfigCommandsTest {
     }
 
     @Test
+    void aChineseCommaSeparatesTagsAndTheValuesOfARule() {
+        Map<String, String> key = Map.of("namespaceId", shell.namespace(), "groupName", "G", "dataId", "a");
+        side.call(Call.of("POST", "v3/admin/cs/config")
+                .with(key)
+                .with("content", "1")
+                .with("configTags", "订单，支付"));
+        side.call(Call.of("PUT", "v3/admin/cs/config/gray")
+                .with(key)
+                .with(Map.of("grayName", "canary", "labels", "env=a，b", "content", "2")));
+
+        assertThat(side.call(Call.get("v3/admin/cs/config").with(key)).findValuesAsString("configTags"))
+                .containsExactly("订单,支付");
+        assertThat(shell.ok("config gray list G/a")).contains("env=a,b");
+    }
+
+    @Test
     void theHistoryNamesEachActionAndFindsIt() {
         publish("a", "size: 1\n");
         long created =

@@ -443,7 +443,7 @@ class EditorIT extends BrowserSuite {
         tab.confirm().sees("Nothing was taken back").click("Cancel").sees("2 to delete");
         tab.click("Take back").confirm().sees("The entries are as they were at that time.");
         assertThat(stored("gone", "content")).isEqualTo("old");
-        tab.click("Undo").sees("Undone: Take back").sees("1 to roll back, 0 to restore, 2 to delete");
+        tab.click("Undo").sees("Undone: Took staging back to ").sees("1 to roll back, 0 to restore, 2 to delete");
     }
 
     @Test

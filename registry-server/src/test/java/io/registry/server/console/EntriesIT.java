@@ -207,7 +207,10 @@ class EntriesIT extends BrowserSuite {
             assertThat(api.values(gray, "labels")).containsExactly("AppName=near,far");
 
             append("edit?grayName=canary&" + key, "0");
-            tab.click("^\\s*Save\\s*$").confirm().sees("Saved the text of the gray release").click("Versions");
+            tab.click("^\\s*Save\\s*$")
+                    .confirm()
+                    .sees("Saved the text of the gray release")
+                    .click("Versions");
             assertThat(tab.row("Gray release canary"))
                     .containsText(new String[] {"AppName=near, far", "AppName=near, far", "127.0.9.1"});
             assertThat(page.locator("text-diff :is(del, ins) code")).hasText(new String[] {"size: 10", "size: 100"});

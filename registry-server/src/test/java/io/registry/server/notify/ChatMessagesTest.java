@@ -8,6 +8,7 @@ import io.registry.server.core.member.Reason;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigVersion;
 import io.registry.server.core.model.config.GrayRule;
+import io.registry.server.core.model.config.WriteAction;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -171,7 +172,8 @@ class ChatMessagesTest {
                 0,
                 value,
                 new GrayRule("g".repeat(64), GrayRule.Kind.PERCENT, "10"),
-                null);
+                null,
+                WriteAction.NONE);
     }
 
     @Test
