@@ -67,12 +67,18 @@ public record GrpcConfig(
      * @param allBytesMax incomplete inbound messages of all connections; at least {@code connectionBytesMax}
      * @param outboundBytesMax large responses that wait for their turn; unread short responses may take as much again
      * @param inFlightBytesMax unread large messages to all connections
+     * @param waitingBytesMax large requests of all connections that wait for their turn
      */
-    public record Unfinished(int connectionBytesMax, int allBytesMax, long outboundBytesMax, long inFlightBytesMax) {
+    public record Unfinished(
+            int connectionBytesMax,
+            int allBytesMax,
+            long outboundBytesMax,
+            long inFlightBytesMax,
+            int waitingBytesMax) {
 
         /** Fits three messages of maximum size per connection, and is a small part of the smallest sensible heap. */
-        public static final Unfinished DEFAULTS =
-                new Unfinished(32 * 1024 * 1024, 64 * 1024 * 1024, 256L * 1024 * 1024, 256L * 1024 * 1024);
+        public static final Unfinished DEFAULTS = new Unfinished(
+                32 * 1024 * 1024, 64 * 1024 * 1024, 256L * 1024 * 1024, 256L * 1024 * 1024, 128 * 1024 * 1024);
     }
 
     /**

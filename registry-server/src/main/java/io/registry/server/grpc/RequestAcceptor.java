@@ -331,7 +331,7 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
         public void serve() {
             Envelope received = take();
             if (call.isCancelled() && bytes > LargeRequests.SMALL_BYTES_MAX) {
-                large.answered(connection, bytes);
+                large.answered(connection, bytes, false);
                 return;
             }
             String type = received.type();
@@ -342,7 +342,7 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
                 answer = CompletableFuture.failedFuture(e);
             }
             answer.whenComplete((value, problem) -> {
-                large.answered(connection, bytes);
+                large.answered(connection, bytes, problem == null);
                 send(type, problem == null ? value : failed(connection, type, problem));
             });
         }

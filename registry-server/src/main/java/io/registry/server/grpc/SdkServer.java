@@ -163,7 +163,7 @@ public final class SdkServer {
                         readiness,
                         manager,
                         unread,
-                        new LargeRequests(timer, nanos, heldBack),
+                        new LargeRequests(config.unfinished().waitingBytesMax(), sockets, timer, nanos, heldBack),
                         authorizer,
                         calls,
                         configuration,

@@ -105,6 +105,17 @@ public final class AcceptedSockets implements ChannelFactory<ServerChannel>, Soc
         return counter == null ? 0 : counter.bytes;
     }
 
+    @Override
+    public void setReading(Ends socket, boolean reading) {
+        Channel channel = open.get(socket);
+        if (channel != null) {
+            if (channel.pipeline().get(ReadGate.class) == null) {
+                channel.pipeline().addFirst(new ReadGate());
+            }
+            channel.config().setAutoRead(reading);
+        }
+    }
+
     public int count() {
         return open.size();
     }
@@ -148,6 +159,17 @@ public final class AcceptedSockets implements ChannelFactory<ServerChannel>, Soc
                 LOG.error("failed to read from a socket", cause);
             }
             context.fireExceptionCaught(cause);
+        }
+    }
+
+    /** The handlers of HTTP/2 and TLS ask for more bytes themselves if the socket does not. */
+    private static final class ReadGate extends ChannelOutboundHandlerAdapter {
+
+        @Override
+        public void read(ChannelHandlerContext context) {
+            if (context.channel().config().isAutoRead()) {
+                context.read();
+            }
         }
     }
 

@@ -27,6 +27,9 @@ public interface Sockets {
     /** Returns the bytes written to a socket so far, or 0 if it is closed. Call on its {@link #thread}. */
     long sentBytes(Ends socket);
 
+    /** Stops or resumes reading, so that a peer which goes on sending has to wait. Call on the socket's {@link #thread}. */
+    void setReading(Ends socket, boolean reading);
+
     /** Closes immediately, discarding pending writes. */
     void refuse(Ends socket);
 

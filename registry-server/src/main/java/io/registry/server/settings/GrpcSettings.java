@@ -94,7 +94,8 @@ final class GrpcSettings {
                 perConnection,
                 all,
                 heap.grpcOutbound(),
-                ProcessMemory.ofThisJvm(heap).grpcInFlight());
+                ProcessMemory.ofThisJvm(heap).grpcInFlight(),
+                heap.grpcWaiting());
     }
 
     /** The longest message must fit into the buffer of its connection, even if it arrives in small frames. */

@@ -120,4 +120,9 @@ public record HeapShares(long heapBytes) {
     long grpcOutbound() {
         return Math.min(GrpcConfig.Unfinished.DEFAULTS.outboundBytesMax(), heapBytes / 4);
     }
+
+    /** Any heap has room for all the calls that one connection may have open, with entries of 100 KB. */
+    int grpcWaiting() {
+        return (int) Math.max(32 << 20, Math.min(GrpcConfig.Unfinished.DEFAULTS.waitingBytesMax(), heapBytes / 8));
+    }
 }

@@ -28,8 +28,10 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
@@ -49,6 +51,7 @@ final class GrpcFixture {
     final ConnectionManager manager;
     final StreamAcceptor streams;
     final LargeRequests large;
+    final Set<Sockets.Ends> unreadSockets = new HashSet<>();
     private final RequestAcceptor requests;
     private final InboundBudget inbound;
     private int ports = 1_000;
@@ -88,7 +91,7 @@ final class GrpcFixture {
                 new GrpcConfig.Transport(1, 1, 1, 1, 1, 1, false));
         readiness.enter(Readiness.Phase.UP);
         Authorizer authorizer = authorizer(core);
-        large = new LargeRequests(core.loop, nanos, heldBack);
+        large = new LargeRequests(32 << 20, new Closing(), core.loop, nanos, heldBack);
         requests = new RequestAcceptor(
                 readiness,
                 manager,
@@ -147,6 +150,14 @@ final class GrpcFixture {
         @Override
         public long sentBytes(Ends socket) {
             return sentBytes.getOrDefault(socket, 0L);
+        }
+
+        @Override
+        public void setReading(Ends socket, boolean reading) {
+            boolean changed = reading ? unreadSockets.remove(socket) : unreadSockets.add(socket);
+            if (!changed) {
+                throw new AssertionError("reading is already " + reading);
+            }
         }
 
         @Override

@@ -45,7 +45,7 @@ class HealthServiceTest {
                         0,
                         GrpcConfig.Transport.DEFAULTS,
                         new GrpcConfig.Limits(10, 10, 10, 2, Duration.ofSeconds(15)),
-                        new GrpcConfig.Unfinished(32 << 20, 64 << 20, UNREAD_BYTES_MAX, UNREAD_BYTES_MAX),
+                        new GrpcConfig.Unfinished(32 << 20, 64 << 20, UNREAD_BYTES_MAX, UNREAD_BYTES_MAX, 32 << 20),
                         GrpcConfig.Idle.DEFAULTS),
                 IpNetworks.of(List.of()),
                 null,

@@ -62,9 +62,25 @@ class LargeRequestsTest {
         assertThat(read.types()).containsExactly("ConfigQueryResponse");
 
         node.core.time.advance(Duration.ofSeconds(8));
-        node.large.answered(flood, LargeRequests.SERVED_BYTES_MAX);
+        node.large.answered(flood, LargeRequests.SERVED_BYTES_MAX, true);
 
         assertThat(answer(last)).contains("\"resultCode\":200");
+    }
+
+    @Test
+    void onlySuccessesProlongTheWait() {
+        IntStream.range(0, 4).forEach(i -> hold(flood));
+        FakeCall last = batch(flood, "last", 150);
+
+        for (boolean succeeded : List.of(true, true, false)) {
+            node.core.time.advance(Duration.ofSeconds(8));
+            assertThat(last.sent).isEmpty();
+            node.large.answered(flood, LargeRequests.SERVED_BYTES_MAX, succeeded);
+        }
+        node.core.time.advance(Duration.ofSeconds(2));
+
+        assertThat(last.types()).containsExactly("BatchInstanceResponse");
+        assertThat(node.core.shown(CoreFixture.service("last"))).isEmpty();
     }
 
     @Test
@@ -84,6 +100,20 @@ class LargeRequestsTest {
     }
 
     @Test
+    void theRestOfABurstWaitsAtItsSender() {
+        hold(flood);
+        IntStream.range(0, 90).forEach(i -> calls.add(batch(flood, "large", 150)));
+        assertThat(node.unreadSockets).isEmpty();
+        IntStream.range(0, 60).forEach(i -> calls.add(batch(flood, "large", 150)));
+        assertThat(node.unreadSockets).containsExactly(flood.socket());
+
+        node.large.answered(flood, LargeRequests.SERVED_BYTES_MAX, true);
+
+        assertThat(calls).allSatisfy(call -> assertThat(answer(call)).contains("\"resultCode\":200"));
+        assertThat(node.unreadSockets).isEmpty();
+    }
+
+    @Test
     void onlySoMuchWaitsAndAProblemNamesTheCaller() {
         hold(flood);
         for (int second = 0; second < 12; second++) {
@@ -92,11 +122,13 @@ class LargeRequestsTest {
             node.request(flood, "HealthCheckRequest");
         }
         node.core.time.advance(LargeRequests.WAIT_MAX);
-        IntStream.range(0, 120).forEach(i -> calls.add(batch(flood, "large", 150)));
+        IntStream.range(0, 240).forEach(i -> calls.add(batch(flood, "large", 150)));
 
-        assertThat(calls.get(90).sent).isEmpty();
-        assertThat(answer(calls.get(119))).contains("try again later");
+        assertThat(calls.get(200).sent).isEmpty();
+        assertThat(answer(calls.get(239))).contains("try again later");
         assertThat(answer(batch(neighbour, "other", 150))).contains("\"resultCode\":200");
+        node.core.time.advance(LargeRequests.WAIT_MAX);
+        assertThat(node.unreadSockets).isEmpty();
         List<String> named = new ArrayList<>();
         node.heldBack.collect(problem -> named.add(problem.subject()));
         assertThat(named).containsExactly("127.0.0.1");

@@ -61,7 +61,7 @@ class UnreadAnswersTest {
                         0,
                         defaults.transport(),
                         defaults.limits(),
-                        new GrpcConfig.Unfinished(32 << 20, 64 << 20, 8 << 20, 8 << 20),
+                        new GrpcConfig.Unfinished(32 << 20, 64 << 20, 8 << 20, 8 << 20, 32 << 20),
                         defaults.idle()),
                 IpNetworks.of(List.of()),
                 null,
