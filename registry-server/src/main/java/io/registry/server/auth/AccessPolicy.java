@@ -279,6 +279,13 @@ public final class AccessPolicy {
         };
     }
 
+    /** Returns what {@link #decide} would probably wait for. */
+    public Authenticator.Delay delayOf(Credentials credentials, Rule rule) {
+        return credentials.password() == null || login(rule) == AccessConfig.Login.OPEN
+                ? Authenticator.Delay.NONE
+                : authenticator.delayOf(credentials.forCall(credentials.protocol(), rule));
+    }
+
     private Authenticator.Identity identify(Attempt attempt, Rule rule) {
         Credentials credentials = attempt.credentials();
         AccessConfig.Login login = login(rule);

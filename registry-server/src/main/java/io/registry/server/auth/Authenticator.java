@@ -19,6 +19,18 @@ public interface Authenticator {
      */
     Identity identify(Credentials credentials);
 
+    /** Returns what {@link #identify} would probably wait for, so that a burst of calls can queue without threads. */
+    default Delay delayOf(Credentials credentials) {
+        return Delay.NONE;
+    }
+
+    /** What the check of a password waits for. */
+    enum Delay {
+        NONE,
+        COMPARISON,
+        SOURCE
+    }
+
     /**
      * The result of authentication.
      *

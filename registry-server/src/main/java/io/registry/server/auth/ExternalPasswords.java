@@ -54,8 +54,7 @@ final class ExternalPasswords {
      * @param fresh whether to ask the source even if it has just accepted the password
      */
     Verdict check(LoginSource source, Request request, boolean fresh) {
-        String prefix = source.name() + "/";
-        String login = request.user().substring(request.user().startsWith(prefix) ? prefix.length() : 0);
+        String login = login(source, request.user());
         Caller caller = new Caller(request.network(), fold(login));
         PasswordMemory memory = Objects.requireNonNull(source.passwords());
         Verdict before = memory.verdict(request.digest());
@@ -84,6 +83,23 @@ final class ExternalPasswords {
             onRefusal.accept(request);
         }
         return verdict;
+    }
+
+    private static String login(LoginSource source, String user) {
+        String prefix = source.name() + "/";
+        return user.substring(user.startsWith(prefix) ? prefix.length() : 0);
+    }
+
+    /**
+     * Returns whether a check will probably ask the source, and is better late than refused. Nothing queues for a source
+     * that has failed, and neither does a known client, whose last verdict stands by.
+     */
+    boolean shouldQueue(LoginSource source, Caller named, boolean ofClient, boolean fresh) {
+        Caller caller = new Caller(named.network(), fold(login(source, named.name())));
+        PasswordMemory memory = Objects.requireNonNull(source.passwords());
+        Verdict last = memory.lastAccepted(caller.name());
+        boolean asks = fresh || last == null || !limits.isKnown(caller) || !(ofClient || memory.isRecent(last));
+        return asks && source.status().problem() == null;
     }
 
     private boolean isInGrace(Verdict verdict) {

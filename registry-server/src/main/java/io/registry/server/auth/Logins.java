@@ -136,13 +136,28 @@ public final class Logins implements Authenticator {
         return account(user, password, new Credentials(null, user, password, address), true);
     }
 
+    @Override
+    public Delay delayOf(Credentials credentials) {
+        return delayOf(credentials, false);
+    }
+
     /**
-     * Returns whether a login would be a local user's first from that network. The password plays no part, or a right one
-     * could be told by its passing the queue. Logins at a source stay out of that queue, because the source may hang.
+     * Only the form of the password plays a part, or a right one could be told by its passing the queue.
+     *
+     * @param fresh whether it is for {@link #account}
      */
-    public boolean isFirst(String user, String address) {
-        return (external.passwordSource() == null || present(user) != null)
-                && !limits.isKnown(new Caller(CallerNetworks.of(address), truncate(user)));
+    public Delay delayOf(Credentials call, boolean fresh) {
+        String user = call.user();
+        String password = call.password();
+        if (user == null || password == null || ApiTokens.hasForm(password)) {
+            return Delay.NONE;
+        }
+        Caller caller = new Caller(CallerNetworks.of(call.address()), truncate(user));
+        LoginSource source = user.length() > NAME_MAX ? null : external.passwordSource();
+        if (source == null || present(user) != null) {
+            return limits.isKnown(caller) ? Delay.NONE : Delay.COMPARISON;
+        }
+        return externalPasswords.shouldQueue(source, caller, call.ofClient(), fresh) ? Delay.SOURCE : Delay.NONE;
     }
 
     private @Nullable Account account(String user, String password, Credentials call, boolean fresh) {

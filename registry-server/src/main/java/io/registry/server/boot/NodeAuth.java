@@ -9,6 +9,7 @@ import io.registry.server.auth.AdminBootstrap;
 import io.registry.server.auth.Authenticator;
 import io.registry.server.auth.BcryptPasswords;
 import io.registry.server.auth.ClusterCatchUp;
+import io.registry.server.auth.Credentials;
 import io.registry.server.auth.DenialReport;
 import io.registry.server.auth.ExternalLogins;
 import io.registry.server.auth.ExternalUsers;
@@ -74,21 +75,29 @@ record NodeAuth(
                 audit);
         Logins logins = new Logins(store, passwords, tokens, external, secrets, clock::nanos);
         DenialReport denials = new DenialReport(clock::wallMillis);
-        Authenticator authenticator = credentials -> {
-            // Read first: the start may end while a password is compared.
-            boolean starting = isStarting.getAsBoolean();
-            if (!starting) {
-                logins.requireAccounts();
+        Authenticator authenticator = new Authenticator() {
+            @Override
+            public Identity identify(Credentials credentials) {
+                // Read first: the start may end while a password is compared.
+                boolean starting = isStarting.getAsBoolean();
+                if (!starting) {
+                    logins.requireAccounts();
+                }
+                Identity identity = logins.identify(credentials);
+                if (identity.problem() != null && starting) {
+                    // Users and keys may not be loaded yet, and clients take a 403 as final.
+                    throw new RegistryException(
+                            ErrorCode.NOT_READY,
+                            "server is starting, please try again later! "
+                                    + diagnostics.progress().outline());
+                }
+                return identity;
             }
-            Authenticator.Identity identity = logins.identify(credentials);
-            if (identity.problem() != null && starting) {
-                // Users and keys may not be loaded yet, and clients take a 403 as final.
-                throw new RegistryException(
-                        ErrorCode.NOT_READY,
-                        "server is starting, please try again later! "
-                                + diagnostics.progress().outline());
+
+            @Override
+            public Delay delayOf(Credentials credentials) {
+                return logins.delayOf(credentials);
             }
-            return identity;
         };
         AccessPolicy policy = new AccessPolicy(
                 store,

@@ -4,6 +4,7 @@ import io.registry.api.error.RegistryException;
 import io.registry.api.model.ServiceKey;
 import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.Attempt;
+import io.registry.server.auth.Authenticator;
 import io.registry.server.auth.Credentials;
 import io.registry.server.auth.Resource;
 import io.registry.server.auth.Rule;
@@ -33,6 +34,12 @@ public final class AccessGuard implements Guard {
         Rule rule = access.rule(call);
         Resource resource = policy.readsResource(rule) ? access.subject().of(call) : Resource.EVERYTHING;
         return policy.decide(attempt(rule, call), rule, resource);
+    }
+
+    @Override
+    public Authenticator.Delay delayOf(Access access, HttpCall call) {
+        Rule rule = access.rule(call);
+        return policy.delayOf(credentials(rule, call), rule);
     }
 
     @Override

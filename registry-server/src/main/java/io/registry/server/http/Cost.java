@@ -1,5 +1,7 @@
 package io.registry.server.http;
 
+import io.registry.server.auth.Authenticator;
+
 /** What a call takes of a member. Each kind has {@link Permits} of its own, and waits for no other kind. */
 public enum Cost {
     /** Takes a thread. The response is short, shared with other calls, in proportion to the request, or has a budget. */
@@ -17,14 +19,30 @@ public enum Cost {
     /** A login that probably needs a slow comparison of its password. */
     FIRST_LOGIN,
 
+    /** A login that asks the directory, which may hang. */
+    SOURCE_LOGIN,
+
     /** A scan that a drain needs, or the console at its start. */
     URGENT_SCAN;
+
+    /** Returns the cost of checking a password. */
+    public static Cost of(Authenticator.Delay delay) {
+        return switch (delay) {
+            case NONE -> URGENT;
+            case COMPARISON -> FIRST_LOGIN;
+            case SOURCE -> SOURCE_LOGIN;
+        };
+    }
+
+    public boolean isSlowLogin() {
+        return this == FIRST_LOGIN || this == SOURCE_LOGIN;
+    }
 
     public boolean isScan() {
         return this == SCAN || this == SCAN_ACROSS_MEMBERS || this == URGENT_SCAN;
     }
 
     public boolean isUrgent() {
-        return this == URGENT || this == FIRST_LOGIN || this == URGENT_SCAN;
+        return this == URGENT || isSlowLogin() || this == URGENT_SCAN;
     }
 }

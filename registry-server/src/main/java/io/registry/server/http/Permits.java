@@ -81,6 +81,8 @@ public final class Permits {
             limits.put(cost, cost.isScan() ? new FairLimit(scansMax, 0) : new FairLimit(THREADS, THREADS_ASSURED));
         }
         limits.put(Cost.FIRST_LOGIN, new FairLimit(LOGINS, 0));
+        // One caller gets half of the places, and so can use all connections to the directory.
+        limits.put(Cost.SOURCE_LOGIN, new FairLimit(2 * LOGINS, 0));
     }
 
     /** Returns a permit that is granted, refused or waiting. Close it in any case. */
@@ -150,7 +152,7 @@ public final class Permits {
                 return;
             }
             long began = nanos.getAsLong();
-            Duration wait = cost == Cost.FIRST_LOGIN ? LOGIN_WAIT : cost.isScan() ? SCAN_WAIT : THREAD_WAIT;
+            Duration wait = cost.isSlowLogin() ? LOGIN_WAIT : cost.isScan() ? SCAN_WAIT : THREAD_WAIT;
             var unused = turn.granted()
                     .completeOnTimeout(false, wait.toMillis(), TimeUnit.MILLISECONDS)
                     .thenAccept(granted -> {
@@ -163,7 +165,7 @@ public final class Permits {
 
         private RegistryException refuse() {
             close();
-            if (cost == Cost.FIRST_LOGIN) {
+            if (cost.isSlowLogin()) {
                 return BcryptPasswords.overloaded();
             }
             if (ownCalls() == 0) {

@@ -4,6 +4,7 @@ import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.Authenticator;
+import io.registry.server.auth.Credentials;
 import io.registry.server.auth.ExternalLogins;
 import io.registry.server.auth.GroupRoles;
 import io.registry.server.auth.Login;
@@ -79,7 +80,9 @@ final class LoginRoutes {
 
     private Cost cost(HttpCall call) {
         String user = call.params().raw("username");
-        return user != null && logins.isFirst(user, call.address().proven()) ? Cost.FIRST_LOGIN : Cost.URGENT;
+        String password = call.params().raw("password");
+        return Cost.of(logins.delayOf(
+                new Credentials(null, user, password, call.address().proven()), true));
     }
 
     private Response login(HttpCall call) {

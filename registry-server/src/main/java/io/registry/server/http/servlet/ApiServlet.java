@@ -147,9 +147,9 @@ public final class ApiServlet extends HttpServlet {
             try {
                 goOn(exchange, rest.get(), async);
             } catch (IllegalStateException e) {
+                exchange.release();
                 log.debug("request not answered, the caller has disconnected", e);
             } finally {
-                exchange.release();
                 resumed.decrementAndGet();
             }
         };
@@ -372,25 +372,52 @@ public final class ApiServlet extends HttpServlet {
             return dialect.unknown(
                     method, exchange.uri, routes.at(exchange.path).keySet());
         }
-        HttpCall call = admitted(exchange, route, exchange.call(route, body));
+        HttpCall call = exchange.call(route, body);
         String type = RequestBody.type(exchange.request);
         Response unread =
                 type == null || RequestBody.isRead(exchange.request, dialect, route) ? null : dialect.otherBody(type);
         if (unread != null) {
+            admitted(exchange, route, call);
             exchange.refusedUnread(exchange.mount, "Content-Type: " + type);
             return unread;
         }
-        dialect.checkFormats(call);
-        Cost cost = route.cost(call);
-        Permits.Permit permit = capacity.permits().request(cost, call.origin(), body.length);
-        exchange.permit = permit;
-        exchange.isUrgent = cost.isUrgent();
-        // Tomcat may drop the task that resumes a stream of HTTP/2 after its reset, so that waits on its thread.
-        if (permit.outcome().isDone() || UnreadBodies.isHttp2(exchange.request)) {
-            return handle(exchange, route, call, cost, permit);
+        int bodyBytes = body.length;
+        Cost login = Cost.of(auth.guard().delayOf(route.access(), call));
+        if (!login.isSlowLogin()) {
+            return queue(exchange, route, admitted(exchange, route, call), bodyBytes);
         }
-        exchange.copyHeaders();
-        exchange.rest = () -> guarded(exchange, () -> handle(exchange, route, call, cost, permit));
+        Permits.Permit permit = capacity.permits().request(login, call.origin(), bodyBytes);
+        return after(permit, exchange, () -> {
+            HttpCall known;
+            try (permit) {
+                // Even without its turn the password is checked, because the mode may admit the call in any case.
+                permit.outcome().join();
+                known = admitted(exchange, route, call);
+            }
+            return queue(exchange, route, known, bodyBytes);
+        });
+    }
+
+    private @Nullable Response queue(Exchange exchange, Route route, HttpCall call, int bodyBytes) {
+        exchange.dialect().checkFormats(call);
+        Cost cost = route.cost(call);
+        Permits.Permit permit = capacity.permits().request(cost, call.origin(), bodyBytes);
+        exchange.isUrgent = cost.isUrgent();
+        return after(permit, exchange, () -> handle(exchange, route, call, cost, permit));
+    }
+
+    /** Takes a step at once, or returns null and leaves it for the time when the permit is granted or refused. */
+    private @Nullable Response after(Permits.Permit permit, Exchange exchange, Supplier<@Nullable Response> step) {
+        exchange.permit = permit;
+        // Tomcat may drop the task that resumes a stream of HTTP/2 after its reset, so that waits on its thread.
+        if (permit.outcome().isDone() || (!exchange.hasWaited && UnreadBodies.isHttp2(exchange.request))) {
+            return step.get();
+        }
+        if (!exchange.hasWaited) {
+            exchange.copyHeaders();
+            exchange.hasWaited = true;
+        }
+        exchange.rest = () -> guarded(exchange, step);
         return null;
     }
 
@@ -428,7 +455,7 @@ public final class ApiServlet extends HttpServlet {
             throw e;
         } finally {
             // A write can wait for its reader. That takes a thread, but must not hold up the scans or logins of others.
-            if (cost.isScan() || cost == Cost.FIRST_LOGIN) {
+            if (cost.isScan() || cost.isSlowLogin()) {
                 permit.close();
             }
         }
@@ -498,6 +525,9 @@ public final class ApiServlet extends HttpServlet {
         private HttpCall.Headers headers;
         private Permits.@Nullable Permit permit;
         private boolean isUrgent;
+
+        /** From then on, Tomcat may have recycled the request. */
+        private boolean hasWaited;
 
         /** What remains to be done for a call that must wait for its permit; otherwise null. */
         private @Nullable Supplier<@Nullable Response> rest;

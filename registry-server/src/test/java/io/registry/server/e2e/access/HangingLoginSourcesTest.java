@@ -52,7 +52,7 @@ class HangingLoginSourcesTest {
                     calls.add(at.start("GET", "/v3/auth/user/list?accessToken=" + jwt));
                 }
                 Await.until(
-                        "only 32 wait for the directory, and 16 for the provider", SOON, () -> waiting(calls) == 48);
+                        "all wait for the directory, and only 16 for the provider", SOON, () -> waiting(calls) == 61);
 
                 String local = token(json(at.login("nacos", Administrator.PASSWORD)));
                 String apiToken = json(at.as(local, "POST", "/v3/auth/token?username=nacos&name=ci"))
@@ -62,7 +62,7 @@ class HangingLoginSourcesTest {
                     assertThat(at.register(token).resultCode()).isEqualTo(200);
                 }
                 assertThat(at.register(jwt).text("message")).contains("the OIDC provider is unavailable");
-                assertThat(waiting(calls)).isEqualTo(48);
+                assertThat(waiting(calls)).isEqualTo(61);
 
                 link.cut();
                 provider.network().cut();
