@@ -9,66 +9,44 @@ import io.registry.server.core.push.MessageLimit;
 import io.registry.server.core.query.Discovery;
 import io.registry.server.core.query.Page;
 import io.registry.server.core.query.Paging;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import io.registry.server.core.query.SharedNames;
 
 /**
- * Encodes the pages of a group's service names. A page with all of them is shared until a service comes or goes, because
- * a Dubbo consumer that stops asks for it twice for each of its references. No other page is kept, so each name is held
- * at most once for each compression.
+ * Encodes the pages of a group's service names.
  *
- * <p><b>Threading</b>: any thread.
+ * <p><b>Threading</b>: any thread. One transport thread may wait for the encoding of another.
  */
 final class ServiceNameResponses {
 
-    private record Key(String namespace, String group, ListCompression compression) {}
-
-    private record Whole(int count, SharedResponse response) {}
-
-    /** The responses that were begun at one revision of the names. */
-    private record Cache(long revision, Map<Key, Whole> responses) {}
+    private record Question(String namespace, String group, Paging paging, ListCompression compression) {}
 
     private final Discovery discovery;
-    private volatile Cache cache = new Cache(-1, Map.of());
+    private final SharedNames<SharedResponse> shared;
 
     ServiceNameResponses(Discovery discovery) {
         this.discovery = discovery;
+        this.shared = new SharedNames<>(discovery, page -> page.message().size());
     }
 
     /** Throws {@link MessageTooLargeException} if the client cannot receive the page. */
     OutboundEnvelope of(Caller caller, ServiceListRequest request) {
         MessageLimit limit = caller.connection().limit();
         Paging paging = new Paging(request.pageNo(), request.pageSize());
-        Key key = new Key(request.namespace(), request.groupName(), caller.compression());
-        Map<Key, Whole> shared = current().responses();
-        Whole whole = shared.get(key);
-        if (whole != null && paging.offset() == 0 && paging.size() >= whole.count()) {
-            check(limit, whole.response().plainBytes());
-            return whole.response().message();
-        }
-        Page<String> page =
-                paging.of(discovery.keys(key.namespace(), key.group())).map(ServiceKey::name);
-        // Do not encode a page whose characters alone are too many.
-        check(limit, page.pageItems().stream().mapToLong(String::length).sum());
-        OutboundEnvelope plain = Answers.serviceList(page.totalCount(), page.pageItems());
-        check(limit, plain.size());
-        if (page.pageItems().size() < page.totalCount() || plain.bodyLength() < Deflated.PLAIN_BYTES_MIN) {
-            return plain;
-        }
-        SharedResponse response = SharedResponse.of(plain, key.compression());
-        shared.put(key, new Whole(page.totalCount(), response));
+        Question question = new Question(request.namespace(), request.groupName(), paging, caller.compression());
+        SharedResponse response = shared.get(question, () -> encode(question, limit));
+        check(limit, response.plainBytes());
         return response.message();
     }
 
-    /** Racing callers may replace each other's cache, which only costs another encoding. */
-    private Cache current() {
-        long revision = discovery.keysRevision();
-        Cache held = cache;
-        if (held.revision() != revision) {
-            held = new Cache(revision, new ConcurrentHashMap<>());
-            cache = held;
-        }
-        return held;
+    private SharedResponse encode(Question question, MessageLimit limit) {
+        Page<String> page = question.paging()
+                .of(discovery.keys(question.namespace(), question.group()))
+                .map(ServiceKey::name);
+        // Do not encode a page whose characters alone are too many.
+        check(limit, page.pageItems().stream().mapToLong(String::length).sum());
+        OutboundEnvelope plain = Answers.serviceList(page.totalCount(), page.pageItems());
+        return SharedResponse.of(
+                plain, plain.bodyLength() < Deflated.PLAIN_BYTES_MIN ? ListCompression.NONE : question.compression());
     }
 
     private static void check(MessageLimit limit, long bytes) {

@@ -92,6 +92,11 @@ public record Response(
         return new Response(status, contentType, others, head, shared, tail);
     }
 
+    /** Returns a form that many calls can send, with the memory of its body counted once. */
+    public Response asShared() {
+        return shared.length > 0 ? this : new Response(status, contentType, headers, NOTHING, head, tail);
+    }
+
     /** Returns the parts of the body; some may be empty. */
     public byte[][] parts() {
         return new byte[][] {head, shared, tail};

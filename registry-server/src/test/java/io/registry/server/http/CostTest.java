@@ -30,7 +30,9 @@ class CostTest {
     private static final String BOUNDED = """
             # Shared among the callers, and encoded by one at a time
             GET /v1/ns/instance/list
+            GET /v1/ns/service
             GET /v1/ns/service/list
+            GET /v1/ns/service/names
             GET /prometheus
             GET /prometheus/namespaceId/{namespaceId}
             GET /prometheus/namespaceId/{namespaceId}/service/{service}
@@ -48,7 +50,6 @@ class CostTest {
             POST /v1/cs/configs
             GET /v1/cs/history
             GET /v3/admin/cs/config/gray
-            GET /v1/ns/service
             GET /v3/admin/ns/drain/preview
             # In proportion to the request, or to what it changes
             POST /v1/cs/configs/listener
@@ -133,14 +134,14 @@ class CostTest {
         "GET, /v3/admin/ns/consumers, zone=a&verdict=true, URGENT_SCAN",
         "GET, /v3/admin/ns/drain/preview, network=127.1.0.0/16, URGENT_SCAN",
         "POST, /v1/auth/login, '', URGENT",
-        "POST, /v1/auth/login, username=newcomer, FIRST_LOGIN"
+        "POST, /v1/auth/login, username=newcomer&password=p, FIRST_LOGIN"
     })
     void parametersChooseTheCost(String method, String path, String query, Cost expected) {
         assertThat(cost(Objects.requireNonNull(routes.find(method, path)), query))
                 .isEqualTo(expected);
     }
 
-    /** In a cold start, all applications call at once, and scans would be refused. Only a mirror asks for the names of all groups. */
+    /** In a cold start, all applications call at once, and scans would be refused. */
     @Test
     void noCallOfApplicationsIsAScanInALargeEstate() {
         String namespace = Unique.name("large");
@@ -148,33 +149,50 @@ class CostTest {
             for (int i = 0; i < 2_001; i++) {
                 provider.register("s" + i, "127.0.0.9", 80);
             }
+            for (int i = 0; i <= 16; i++) {
+                server.http()
+                        .form("checkPort", 0, "useInstancePort4Check", true, "healthChecker", "{\"type\":\"NONE\"}")
+                        .put(
+                                "/v1/ns/cluster",
+                                "namespaceId",
+                                namespace,
+                                "serviceName",
+                                "G1@@s0",
+                                "clusterName",
+                                "c" + i)
+                        .ok();
+            }
             String query = "namespaceId=" + namespace + "&groupName=G1&serviceName=s0&pageNo=1&pageSize=2147483647";
 
             assertThat(routes.all())
                     .filteredOn(route -> ClientCalls.contains(route.method(), route.path()))
-                    .filteredOn(route -> cost(route, query).isScan())
-                    .extracting(Route::path)
-                    .containsExactly("/v1/ns/service/names");
-            assertThat(server.http().get("/v1/ns/service/list?" + query).json().path("doms"))
-                    .hasSize(2_001);
-            assertThat(server.http().get("/v2/ns/service/list?" + query).data().path("services"))
-                    .hasSize(2_001);
+                    .hasSizeGreaterThan(40)
+                    .noneMatch(route -> cost(route, query).isScan());
+            assertThat(server.http()
+                            .get("/v2/ns/service?withEmptyClusters=true&" + query)
+                            .data()
+                            .path("clusterMap"))
+                    .hasSizeGreaterThan(16);
+            for (int count = 2_001; count <= 2_002; count++) {
+                assertThat(server.http()
+                                .get("/v1/ns/service/list?" + query)
+                                .json()
+                                .path("doms"))
+                        .hasSize(count);
+                assertThat(server.http()
+                                .get("/v2/ns/service/list?" + query)
+                                .data()
+                                .path("services"))
+                        .hasSize(count);
+                assertThat(server.http()
+                                .get("/v1/ns/service/names?" + query)
+                                .json()
+                                .path("services")
+                                .path(namespace))
+                        .hasSize(count);
+                provider.register("s" + count, "127.0.0.9", 80);
+            }
         }
-    }
-
-    @Test
-    void aServiceWithManyConfiguredClustersIsAScan() {
-        String service = Unique.name("cost");
-        server.http().post("/v1/ns/service", "serviceName", service).ok();
-        for (int i = 0; i <= 16; i++) {
-            server.http()
-                    .form("checkPort", 0, "useInstancePort4Check", true, "healthChecker", "{\"type\":\"NONE\"}")
-                    .put("/v1/ns/cluster", "serviceName", service, "clusterName", "c" + i)
-                    .ok();
-        }
-
-        parametersChooseTheCost("GET", "/v1/ns/service", "serviceName=" + service, Cost.SCAN);
-        parametersChooseTheCost("GET", "/v2/ns/service", "serviceName=" + service, Cost.SCAN);
     }
 
     private static Cost cost(Route route, String query) {

@@ -30,15 +30,20 @@ public final class CheckSecrets {
         this.policy = policy;
     }
 
-    /** Returns a function that gives the checker of each cluster of a service as the caller may see it. */
-    Function<String, Map<String, @Nullable Object>> shownTo(HttpCall call, ServiceView service) {
+    /** Gives the checker of each cluster of a service as a caller may see it. It is equal for callers who see the same. */
+    record Shown(ServiceView service, boolean open) implements Function<String, Map<String, @Nullable Object>> {
+        @Override
+        public Map<String, @Nullable Object> apply(String cluster) {
+            HealthCheck check = service.cluster(cluster).check();
+            return Checkers.body(open ? check : hidden(check));
+        }
+    }
+
+    Shown shownTo(HttpCall call, ServiceView service) {
         boolean hasHeaders = service.configuredClusters().stream()
                 .anyMatch(cluster -> !service.cluster(cluster).check().headers().isEmpty());
         boolean open = !hasHeaders || policy.allows(caller(call), Rule.CHECK, Resource.of(service.key()));
-        return cluster -> {
-            HealthCheck check = service.cluster(cluster).check();
-            return Checkers.body(open ? check : hidden(check));
-        };
+        return new Shown(service, open);
     }
 
     /** Mode {@code open} admits a read without checking its password, so that is done here. A failure only hides. */

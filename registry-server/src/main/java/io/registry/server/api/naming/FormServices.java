@@ -28,13 +28,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The calls about services, clusters and health that v2 and v3 have in common. */
 final class FormServices {
 
-    private static final int FEW_CLUSTERS = 16;
     private static final Param.Given<Boolean> EPHEMERAL = Param.bool(
                     "ephemeral", "Whether the service is for ephemeral instances.")
             .orElse(false);
@@ -134,25 +132,23 @@ final class FormServices {
     }
 
     Operation detail(NacosDialect version) {
-        return Operation.of(
-                        "Returns the settings of a service and its clusters.",
-                        call -> detail(call, version == NacosDialect.V2))
-                .costing(call -> costOfDetail(services.detail(call.params().get(ServiceNames.SERVICE_ARGUMENT))))
+        ServiceDetails details = new ServiceDetails();
+        return Operation.of("Returns the settings of a service and its clusters.", call -> {
+                    CheckSecrets.Shown shown =
+                            secrets.shownTo(call, services.detail(call.params().get(ServiceNames.SERVICE_ARGUMENT)));
+                    boolean withEmpty = call.params().get(WITH_EMPTY_CLUSTERS);
+                    return details.of(shown, withEmpty, () -> detail(shown, withEmpty, version == NacosDialect.V2));
+                })
+                .costing(Cost.SMALL)
                 .params(ServiceNames.SERVICE_ARGUMENT, WITH_EMPTY_CLUSTERS)
                 .returns(ServiceDetail.class);
     }
 
-    /** Each configured cluster may have as much metadata as its service. */
-    static Cost costOfDetail(ServiceView view) {
-        return view.configuredClusters().size() > FEW_CLUSTERS ? Cost.SCAN : Cost.SMALL;
-    }
-
-    private Response detail(HttpCall call, boolean v2) {
-        ServiceView view = services.detail(call.params().get(ServiceNames.SERVICE_ARGUMENT));
-        Function<String, Map<String, @Nullable Object>> checkers = secrets.shownTo(call, view);
+    private static Response detail(CheckSecrets.Shown checkers, boolean withEmptyClusters, boolean v2) {
+        ServiceView view = checkers.service();
         Map<String, ClusterDetail> clusters = new LinkedHashMap<>();
         Set<String> names = new LinkedHashSet<>(CatalogBodies.clusters(view));
-        if (call.params().get(WITH_EMPTY_CLUSTERS)) {
+        if (withEmptyClusters) {
             names.addAll(view.configuredClusters());
         }
         for (String cluster : names) {

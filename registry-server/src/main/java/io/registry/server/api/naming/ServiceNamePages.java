@@ -2,10 +2,10 @@ package io.registry.server.api.naming;
 
 import io.registry.api.model.ServiceKey;
 import io.registry.proto.json.Utf8Json;
-import io.registry.server.concurrent.SharedWork;
 import io.registry.server.core.query.Discovery;
 import io.registry.server.core.query.Page;
 import io.registry.server.core.query.Paging;
+import io.registry.server.core.query.SharedNames;
 import io.registry.server.http.PageBody;
 import io.registry.server.http.Params;
 import io.registry.server.http.Response;
@@ -22,7 +22,7 @@ final class ServiceNamePages {
 
     private record Question(String namespace, String group, Paging paging) {}
 
-    private final SharedWork<Question, Response> longPages = new SharedWork<>();
+    private final SharedNames<Response> longPages;
     private final Discovery discovery;
     private final String field;
 
@@ -30,6 +30,7 @@ final class ServiceNamePages {
     ServiceNamePages(Discovery discovery, String field) {
         this.discovery = discovery;
         this.field = field;
+        this.longPages = new SharedNames<>(discovery, Response::length);
     }
 
     Response of(Params params, Paging paging) {

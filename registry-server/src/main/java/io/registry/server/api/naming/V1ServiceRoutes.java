@@ -13,6 +13,7 @@ import io.registry.server.core.model.naming.ServiceMetadata;
 import io.registry.server.core.query.Discovery;
 import io.registry.server.core.query.Page;
 import io.registry.server.core.query.Paging;
+import io.registry.server.core.query.SharedNames;
 import io.registry.server.core.service.ServiceView;
 import io.registry.server.http.Access;
 import io.registry.server.http.Cost;
@@ -33,7 +34,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -65,6 +65,9 @@ public final class V1ServiceRoutes {
             @JsonProperty("META-INF/services") Map<String, List<String>> sameServices,
             Map<String, List<String>> services,
             int count) {}
+
+    private record NamesQuestion(
+            @Nullable String namespace, @Nullable String expression) {}
 
     record V1Subscribers(
             List<V1Subscriber> subscribers,
@@ -169,16 +172,18 @@ public final class V1ServiceRoutes {
     }
 
     private Operation detailOperation() {
-        return Operation.of("Returns the settings of a service and its clusters.", this::detail)
-                .costing(call ->
-                        FormServices.costOfDetail(services.detail(call.params().get(ServiceParams.V1_SERVICE))))
+        ServiceDetails details = new ServiceDetails();
+        return Operation.of("Returns the settings of a service and its clusters.", call -> {
+                    CheckSecrets.Shown shown =
+                            secrets.shownTo(call, services.detail(call.params().get(ServiceParams.V1_SERVICE)));
+                    return details.of(shown, false, () -> detail(shown));
+                })
                 .params(ServiceParams.V1_SERVICE)
                 .returnsBare(V1Service.class);
     }
 
-    private Response detail(HttpCall call) {
-        ServiceView view = services.detail(call.params().get(ServiceParams.V1_SERVICE));
-        Function<String, Map<String, @Nullable Object>> checkers = secrets.shownTo(call, view);
+    private static Response detail(CheckSecrets.Shown checkers) {
+        ServiceView view = checkers.service();
         List<V1Cluster> clusters = CatalogBodies.clusters(view).stream()
                 .map(cluster -> new V1Cluster(
                         cluster, checkers.apply(cluster), view.cluster(cluster).metadata()))
@@ -204,16 +209,20 @@ public final class V1ServiceRoutes {
     }
 
     private Operation namesOperation() {
-        return Operation.of("Lists the names of services by namespace.", this::names)
-                .costing(Cost.SCAN)
+        SharedNames<Response> shared = new SharedNames<>(discovery, Response::length);
+        return Operation.of("Lists the names of services by namespace.", call -> {
+                    discovery.requireAllServices();
+                    NamesQuestion question = new NamesQuestion(
+                            call.params().get(ANY_NAMESPACE), call.params().get(EXPRESSION));
+                    return shared.get(question, () -> names(question));
+                })
                 .params(ANY_NAMESPACE, EXPRESSION)
                 .returnsBare(NamesByNamespace.class);
     }
 
-    private Response names(HttpCall call) {
-        discovery.requireAllServices();
-        String namespace = call.params().get(ANY_NAMESPACE);
-        Predicate<String> wanted = Glob.containing(call.params().get(EXPRESSION));
+    private Response names(NamesQuestion question) {
+        String namespace = question.namespace();
+        Predicate<String> wanted = Glob.containing(question.expression());
         Map<String, List<String>> byNamespace = new TreeMap<>();
         if (namespace != null) {
             byNamespace.put(namespace, new ArrayList<>());
@@ -230,7 +239,7 @@ public final class V1ServiceRoutes {
         Utf8Json body = new Utf8Json(1024).beginObject();
         writeNames("META-INF/services", byNamespace, body);
         writeNames("services", byNamespace, body);
-        return Response.json(body.field("count", count).endObject().toBytes());
+        return Response.json(body.field("count", count).endObject().toBytes()).asShared();
     }
 
     private static void writeNames(String key, Map<String, List<String>> byNamespace, Utf8Json body) {
