@@ -75,14 +75,17 @@ public record Rewind(
         return deletionsKnown && incomplete.isEmpty();
     }
 
-    /** Takes time in proportion to the namespace's entries and versions. */
+    /** Compares the times of the namespace's entries and versions, and examines only the entries with a later one. */
     public static Rewind plan(
             PersistentState state, String namespace, long atMillis, long nowMillis, HistoryRules rules) {
         String name = new ConfigKey(namespace, "", "").namespace();
         ConfigHistory history = state.history();
-        Set<ConfigKey> keys =
-                new TreeSet<>(ConfigKey.within(name, state.configuration()).keySet());
-        keys.addAll(history.keys(name));
+        Set<ConfigKey> keys = new TreeSet<>(history.keysChangedAfter(name, atMillis));
+        ConfigKey.within(name, state.configuration()).forEach((key, entry) -> {
+            if (entry.changedMillis() > atMillis) {
+                keys.add(key);
+            }
+        });
         List<Step> steps = new ArrayList<>();
         List<ConfigKey> incomplete = new ArrayList<>();
         for (ConfigKey key : keys) {

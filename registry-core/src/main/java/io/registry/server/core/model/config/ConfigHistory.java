@@ -1,6 +1,7 @@
 package io.registry.server.core.model.config;
 
 import io.registry.server.core.model.config.EntryVersions.Rank;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -130,6 +131,17 @@ public final class ConfigHistory {
     /** Returns the entries of a namespace that have versions, in order. */
     public Set<ConfigKey> keys(String namespace) {
         return ConfigKey.within(namespace, byKey).keySet();
+    }
+
+    /** Returns those of the {@link #keys} with a version that is dated after a time. It only compares the times. */
+    public List<ConfigKey> keysChangedAfter(String namespace, long atMillis) {
+        List<ConfigKey> keys = new ArrayList<>();
+        ConfigKey.within(namespace, byKey).forEach((key, own) -> {
+            if (own.versions().values().stream().anyMatch(version -> version.atMillis() > atMillis)) {
+                keys.add(key);
+            }
+        });
+        return keys;
     }
 
     /** Returns all versions, by entry and then the oldest first. */
