@@ -291,17 +291,21 @@ final class Consumers {
     Identity identify(SubscriptionState state) {
         ConnectionDetails connection = core.clients().details(state.client());
         if (connection != null) {
-            return new Identity(
-                    connection.address().apparent(),
-                    truncate(connection.address().declared()),
-                    truncate(connection.appName()),
-                    truncate(connection.version()),
-                    "grpc");
+            return identity(connection);
         }
         HttpSubscriptions.Endpoint endpoint = http.endpoint(state);
         return endpoint == null
                 ? null
                 : new Identity(endpoint.ip(), "", truncate(endpoint.app()), truncate(endpoint.agent()), "udp");
+    }
+
+    private static Identity identity(ConnectionDetails connection) {
+        return new Identity(
+                connection.address().apparent(),
+                truncate(connection.address().declared()),
+                truncate(connection.appName()),
+                truncate(connection.version()),
+                "grpc");
     }
 
     static String truncate(String name) {
@@ -358,6 +362,9 @@ final class Consumers {
             } else if (query.holdersOnly() && place != null) {
                 Set<ServiceKey> listing = core.local().services().hosts().mayBeCovered(List.of(place));
                 SubscriptionState.forHolders(core.pushes(), listing, this::visit);
+            } else if (query.name() != null) {
+                SubscriptionState.forServices(
+                        core.pushes(), service -> service.name().equals(query.name()), this::visit);
             } else {
                 SubscriptionState.forClients(core.pushes(), mayBeConsumer(), this::visit);
             }
@@ -382,8 +389,19 @@ final class Consumers {
                 String ip = connection == null
                         ? HttpSubscriptions.ipOf(client)
                         : connection.address().apparent();
-                return mayBeName || wanted.equals(client.value()) || (ip != null && isConsumer.test(ip));
+                return wanted.equals(client.value())
+                        || (ip != null && isConsumer.test(ip))
+                        || (mayBeName && (connection == null || isNamed(client, identity(connection))));
             };
+        }
+
+        /** All subscriptions of a connection have one name. */
+        private boolean isNamed(ClientId client, Identity who) {
+            ServiceKey service = SubscriptionState.anyServiceOf(core.pushes(), client);
+            return service != null
+                    && (query.names(who.application())
+                            || query.names(names.inferred(
+                                    Objects.requireNonNullElse(query.namespace(), service.namespace()), client, who)));
         }
 
         private void visit(SubscriptionState state) {

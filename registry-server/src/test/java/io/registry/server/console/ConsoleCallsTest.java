@@ -312,6 +312,12 @@ class ConsoleCallsTest implements NamingCallsContract {
             here.await(consumers + "&sort=application", "application", "unknown", "declared", "unknown");
             assertThat(here.values(consumers, "inferredApplication")).containsExactly("wanting");
             assertThat(here.values(consumers + "&consumer=wanting", "ip")).hasSize(1);
+            for (String filter : List.of("consumer=wanting", "consumer=declared", "consumer=WANTIN&partly=true")) {
+                assertThat(here.values("admin/ns/consumers?" + filter, "ip"))
+                        .as(filter)
+                        .hasSize(1);
+            }
+            assertThat(here.values("admin/ns/consumers?name=wanted", "ip")).hasSize(3);
             assertThat(here.values(consumers + "&search=wanting", "ip")).hasSize(1);
             assertThat(here.values(
                             "admin/ns/explain?serviceName=wanted&ip=a&port=1&consumer=wanting", "inferredApplication"))

@@ -1,5 +1,6 @@
 package io.registry.server.core.push;
 
+import com.google.common.collect.Iterables;
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.model.ClientId;
 import io.registry.server.core.service.HostIndex;
@@ -40,6 +41,20 @@ public record SubscriptionState(
                 subscriber.slots.values().forEach(slots -> visit(slots, each));
             }
         }
+    }
+
+    public static void forServices(PushService pushes, Predicate<ServiceKey> wanted, Consumer<SubscriptionState> each) {
+        for (Topic topic : pushes.topics.values()) {
+            if (wanted.test(topic.service)) {
+                visit(topic.slots, each);
+            }
+        }
+    }
+
+    /** Returns one of the services that a client subscribes to, or null. */
+    public static @Nullable ServiceKey anyServiceOf(PushService pushes, ClientId client) {
+        Subscriber subscriber = pushes.subscribers.get(client);
+        return subscriber == null ? null : Iterables.getFirst(subscriber.slots.keySet(), null);
     }
 
     /**
