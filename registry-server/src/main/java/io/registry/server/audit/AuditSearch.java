@@ -3,10 +3,12 @@ package io.registry.server.audit;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +29,10 @@ final class AuditSearch {
     private final long before;
     private final LongPredicate isOfTime;
     private final Visitor visitor;
+
+    /** The bytes of a text that each wanted entry has, one in each character. Blocks without them are not decoded. */
+    private final String sought;
+
     private final ByteBuffer block = ByteBuffer.allocate(AuditFile.BLOCK);
     private final int[] starts = new int[AuditFile.BLOCK / AuditEntryCodec.FRAME + 1];
 
@@ -40,9 +46,10 @@ final class AuditSearch {
         boolean visit(AuditEntry entry, int encodedBytes);
     }
 
-    private AuditSearch(long before, LongPredicate isOfTime, Visitor visitor) {
+    private AuditSearch(long before, LongPredicate isOfTime, String text, Visitor visitor) {
         this.before = before;
         this.isOfTime = isOfTime;
+        this.sought = new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
         this.visitor = visitor;
         this.lowest = before;
     }
@@ -50,24 +57,31 @@ final class AuditSearch {
     static AuditPage of(AuditQuery query, List<AuditFile.Segment> segments) throws IOException {
         List<AuditEntry> found = new ArrayList<>();
         AtomicLong foundBytes = new AtomicLong();
-        long next = scan(segments, query.before(), query::isOfTime, (entry, bytes) -> {
+        String text = query.service() == null
+                ? Objects.requireNonNullElse(query.user(), "")
+                : query.service().name();
+        AuditSearch search = new AuditSearch(query.before(), query::isOfTime, text, (entry, bytes) -> {
             if (!query.fits(entry)) {
                 return true;
             }
             found.add(entry);
             return found.size() < query.limit() && foundBytes.addAndGet(bytes) < FOUND_MAX;
         });
+        long next = search.through(segments);
         return new AuditPage(found, next);
     }
 
     /** Returns the {@code before} that continues the scan, or 0 at the end of the log. */
     static long scan(List<AuditFile.Segment> segments, long before, LongPredicate isOfTime, Visitor visitor)
             throws IOException {
-        AuditSearch search = new AuditSearch(before, isOfTime, visitor);
+        return new AuditSearch(before, isOfTime, "", visitor).through(segments);
+    }
+
+    private long through(List<AuditFile.Segment> segments) throws IOException {
         for (int i = segments.size() - 1; i >= 0; i--) {
             AuditFile.Segment segment = segments.get(i);
-            if (segment.first() < before && !search.through(segment)) {
-                return search.lowest;
+            if (segment.first() < before && !through(segment)) {
+                return lowest;
             }
         }
         return 0;
@@ -106,6 +120,12 @@ final class AuditSearch {
     }
 
     private boolean throughBlock(int limit) {
+        if (!sought.isEmpty() && !new String(block.array(), 0, limit, StandardCharsets.ISO_8859_1).contains(sought)) {
+            if (AuditEntryCodec.length(block, 0, limit) > 0) {
+                lowest = Math.min(lowest, AuditEntryCodec.number(block, 0));
+            }
+            return true;
+        }
         int count = 0;
         int end = 0;
         for (int length = AuditEntryCodec.length(block, 0, limit); length > 0; ) {

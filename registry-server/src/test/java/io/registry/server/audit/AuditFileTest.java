@@ -187,6 +187,27 @@ class AuditFileTest {
         assertThat(found).isEqualTo(all());
     }
 
+    @Test
+    void aUsersEntriesAreFoundAmongBlocksThatLackThem() throws IOException {
+        for (String user : List.of("运维", "运维2", "运维")) {
+            append(List.of(new AuditEntry(
+                    0, 1, AuditEntry.Kind.OPERATED, "", "", "", "", 0, "", "", "", "", "", "", user, "", "", 1, "")));
+            append(entries("h", 5_000));
+        }
+        AuditFile file = AuditFile.open(directory, SIZE);
+        List<Long> numbers = new ArrayList<>();
+
+        for (long before = Long.MAX_VALUE; before > 0; ) {
+            AuditPage page = AuditSearch.of(
+                    new AuditQuery(null, null, null, 0, "运维", null, 0, Long.MAX_VALUE, before, 1), file.segments());
+            page.entries().forEach(entry -> numbers.add(entry.number()));
+            before = page.next();
+        }
+        file.close();
+
+        assertThat(numbers).containsExactly(10_003L, 1L);
+    }
+
     private void append(List<AuditEntry> entries) throws IOException {
         AuditFile file = AuditFile.open(directory, SIZE);
         assertThat(file.append(entries)).isEqualTo(entries.size());
