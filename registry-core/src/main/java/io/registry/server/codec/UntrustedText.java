@@ -30,7 +30,14 @@ public final class UntrustedText {
 
     /** Truncates, and replaces control characters and line breaks with spaces. */
     public static String sanitize(String text, int max) {
-        return CONTROL.matcher(truncate(text, max)).replaceAll(" ");
+        String cut = truncate(text, max);
+        // A listen request has three texts for each of its entries.
+        for (int i = 0; i < cut.length(); i++) {
+            if (cut.charAt(i) < ' ' || cut.charAt(i) > '~') {
+                return CONTROL.matcher(cut).replaceAll(" ");
+            }
+        }
+        return cut;
     }
 
     /** Sanitizes a name or another short value. */

@@ -1,5 +1,6 @@
 package io.registry.server.console;
 
+import com.google.common.collect.Comparators;
 import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.Grant;
 import io.registry.server.auth.Resource;
@@ -251,13 +252,14 @@ final class ListenerRoutes {
         boolean withStates = query.states();
         AddressSearch search = new AddressSearch(query.listing().search());
         List<Map.Entry<Row, ConfigListenerView>> found = listeners.stream()
-                .filter(each -> search.match(
-                        each.address(),
-                        0,
-                        each.address(),
-                        each.application(),
-                        Objects.requireNonNullElse(names.inferred(each), ""),
-                        each.claims().address()))
+                .filter(each -> search.isEmpty()
+                        || search.match(
+                                each.address(),
+                                0,
+                                each.address(),
+                                each.application(),
+                                Objects.requireNonNullElse(names.inferred(each), ""),
+                                each.claims().address()))
                 .map(each -> {
                     Row row = row(each, texts, query.md5(), member, names.inferred(each));
                     return Map.entry(withStates ? row.with(each.outcome()) : row, each);
@@ -266,13 +268,13 @@ final class ListenerRoutes {
         List<Map.Entry<Row, ConfigListenerView>> rows = found.stream()
                 .filter(each -> query.grayName() == null
                         || query.grayName().equals(each.getKey().grayName()))
-                .sorted(Map.Entry.comparingByKey(query.listing().order(COLUMNS, WORST_FIRST)))
                 .toList();
+        Comparator<Map.Entry<Row, ConfigListenerView>> order =
+                Map.Entry.comparingByKey(query.listing().order(COLUMNS, WORST_FIRST));
         return new Part(
                 rows.size(),
                 (int) rows.stream().filter(each -> !each.getKey().current()).count(),
-                rows.stream()
-                        .limit(depth)
+                rows.stream().collect(Comparators.least(depth, order)).stream()
                         .map(each -> query.claims()
                                 ? each.getKey().with(each.getValue().claims())
                                 : each.getKey())

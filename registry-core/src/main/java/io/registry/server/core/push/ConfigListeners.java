@@ -277,6 +277,23 @@ public final class ConfigListeners implements Consumer<RegistryEvent> {
                 .toList());
     }
 
+    /** Returns the first wanted listener of each of the entries that has one on this member. */
+    public CompletionStage<List<Map.Entry<ConfigKey, ConfigListenerView>>> firstOfEach(
+            List<ConfigKey> keys, Predicate<ConfigListenerView> wanted, Polls polls) {
+        return loop.call(() -> keys.stream()
+                .flatMap(key -> byKey.getOrDefault(key, Map.of()).values().stream()
+                        .map(this::observed)
+                        .filter(wanted)
+                        .findFirst()
+                        // No poll tells how it fares, so the first stands for all.
+                        .or(() -> polls.list(key, 1).listeners().stream()
+                                .filter(wanted)
+                                .findFirst())
+                        .map(view -> Map.entry(key, view))
+                        .stream())
+                .toList());
+    }
+
     /** Returns at most {@code max} of the entries that the connections listen to which come from an address, or declare it. */
     public CompletionStage<List<Map.Entry<ConfigKey, ConfigListenerView>>> at(String address, int max) {
         Predicate<String> named = Spellings.of(address);

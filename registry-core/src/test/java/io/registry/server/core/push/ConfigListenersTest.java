@@ -84,6 +84,18 @@ class ConfigListenersTest {
     }
 
     @Test
+    void theSearchForAListenerOfEachEntryEndsAtTheFirst() {
+        IntStream.range(0, 100).forEach(i -> listen(core.connect("c" + i), "text" + i));
+        AtomicLong visited = new AtomicLong();
+        Predicate<ConfigListenerView> third = view -> visited.incrementAndGet() == 3;
+
+        var found = listeners.firstOfEach(List.of(KEY, new ConfigKey("", "G", "other")), third, NO_POLLS);
+
+        assertThat(found.toCompletableFuture().join()).containsExactly(Map.entry(KEY, holding("text2")));
+        assertThat(visited).hasValue(3);
+    }
+
+    @Test
     void listenersOfOneEntryAreNotifiedInTheirOwnSpellingOfItsNamespace() {
         List<String> tenants = List.of("", "public", "");
         List<CoreFixture.Receiver> clients =

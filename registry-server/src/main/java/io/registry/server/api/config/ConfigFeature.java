@@ -22,6 +22,7 @@ import io.registry.server.core.config.Rollbacks;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.member.MajorityClock;
 import io.registry.server.core.member.Problem;
+import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.core.push.ConfigListeners;
 import io.registry.server.diagnostics.LostEntryProblems;
 import io.registry.server.diagnostics.RejectionProblems;
@@ -52,7 +53,12 @@ public final class ConfigFeature implements Feature {
         PolledCopies copies = new PolledCopies(node.configuration().lost(), node.members());
         polls = new ConfigPolls(node.configuration(), node.policy(), node.loop(), copies, heldMax, requestsMax);
         listeners = new ListenerQueries(
-                node.configuration(), node.core().configListeners(), polls, node.members(), node.policy());
+                node.configuration(),
+                node.core().configListeners(),
+                polls,
+                node.members(),
+                node.policy(),
+                () -> FeatureLevel.of(node.core().local().store().state()));
         historyExpiry = new HistoryExpiry(node.loop(), node.configuration().history(), majority::wallMillis);
     }
 

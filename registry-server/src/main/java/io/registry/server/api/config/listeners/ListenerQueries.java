@@ -20,6 +20,7 @@ import io.registry.server.core.member.PeerCallException;
 import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.GrayClient;
+import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.core.push.ConfigListenerView;
 import io.registry.server.core.push.ConfigListeners;
 import io.registry.server.core.push.ListenerOutcome.Refresh;
@@ -41,6 +42,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -78,6 +80,17 @@ public final class ListenerQueries {
 
     record Entries(List<ConfigKey> keys) {}
 
+    /**
+     * Asks for the listeners of entries.
+     *
+     * @param retrying if present, one listener of each entry is enough: one that retries, or else any of Nacos's clients
+     */
+    record Sought(
+            List<ConfigKey> keys,
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            Boolean retrying) {}
+
     /** The misspelled name is that of Nacos. */
     record V1Status(
             int collectStatus,
@@ -101,8 +114,8 @@ public final class ListenerQueries {
 
     private static final PeerCall<ConfigKey, Found> OF_ENTRY =
             PeerCall.json("config.listeners", ConfigKey.class, Found.class);
-    private static final PeerCall<Entries, Found> OF_ENTRIES =
-            PeerCall.json("config.listeners.many", Entries.class, Found.class);
+    private static final PeerCall<Sought, Found> OF_ENTRIES =
+            PeerCall.json("config.listeners.many", Sought.class, Found.class);
     private static final PeerCall<Address, Found> OF_ADDRESS =
             PeerCall.json("config.listened", Address.class, Found.class);
     private static final PeerCall<Entries, Entries> LISTENED =
@@ -117,13 +130,16 @@ public final class ListenerQueries {
     private final ConfigPolls polls;
     private final Members members;
     private final AccessPolicy policy;
+    private final IntSupplier level;
 
     public ListenerQueries(
             ConfigOperator configuration,
             ConfigListeners connected,
             ConfigPolls polls,
             Members members,
-            AccessPolicy policy) {
+            AccessPolicy policy,
+            IntSupplier level) {
+        this.level = level;
         this.configuration = configuration;
         this.connected = connected;
         this.polls = polls;
@@ -150,18 +166,23 @@ public final class ListenerQueries {
 
     /** Asks all members which entries a Nacos client listens to, or one that is retrying. A silent member may have any. */
     public CompletableFuture<Predicate<ConfigKey>> ofNacosClients(List<ConfigKey> keys, boolean retrying) {
-        return members.askAll(OF_ENTRIES, new Entries(keys)).thenApply(results -> {
+        Sought sought = new Sought(keys, level.getAsInt() >= FeatureLevel.VERSION_2_1 ? retrying : null);
+        return members.askAll(OF_ENTRIES, sought).thenApply(results -> {
             if (results.stream().anyMatch(each -> each.value() == null && !PeerCallException.isDown(each.failure()))) {
                 return key -> true;
             }
             Set<ConfigKey> listened = results.stream()
                     .flatMap(each -> Stream.ofNullable(each.value()))
                     .flatMap(found -> found.listeners().stream())
-                    .filter(each -> retrying ? each.refresh() == Refresh.RETRYING : each.refresh() != Refresh.QUIET)
+                    .filter(each -> counts(each.refresh(), retrying))
                     .map(Listener::key)
                     .collect(Collectors.toSet());
             return listened::contains;
         });
+    }
+
+    private static boolean counts(@Nullable Refresh refresh, boolean retrying) {
+        return retrying ? refresh == Refresh.RETRYING : refresh != Refresh.QUIET;
     }
 
     private Operation unlistenedOperation() {
@@ -283,10 +304,15 @@ public final class ListenerQueries {
     }
 
     private Found local(ConfigKey key) {
-        return local(new Entries(List.of(key)));
+        return local(new Sought(List.of(key), null));
     }
 
-    private Found local(Entries entries) {
+    private Found local(Sought entries) {
+        Boolean retrying = entries.retrying();
+        if (retrying != null) {
+            var first = connected.firstOfEach(entries.keys(), view -> counts(view.refresh(), retrying), polls);
+            return found(HttpCall.await(first, "listeners").stream());
+        }
         return found(entries.keys().stream()
                 .flatMap(key ->
                         HttpCall.await(connected.list(key, LISTENERS_MAX + 1, polls), "listeners").listeners().stream()
