@@ -11,6 +11,7 @@ import io.registry.server.testkit.Http;
 import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.nacos.Application;
 import io.registry.server.testkit.nacos.Nacos;
+import io.registry.server.testkit.nacos.StandIn;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -112,6 +113,19 @@ class Nacos33Test {
                         "one 10.0.0.2 one",
                         "canary env=a,b&&team=shop canary");
         assertThat(own.text(namespace, "a")).isEqualTo("base");
+    }
+
+    @Test
+    void anImportAsksOnceForTheTextTheHistoryAndTheBetaOfAnEntry() {
+        StandIn standIn = nacos.staged();
+        there.post(CONFIG, "namespaceId", namespace, "groupName", "G", "dataId", "counted", "content", "one")
+                .expect(200);
+        long before = standIn.calls("dataId=counted");
+
+        importing("").ends(0);
+
+        assertThat(standIn.calls("dataId=counted") - before).isEqualTo(3);
+        assertThat(own.text(namespace, "counted")).isEqualTo("one");
     }
 
     @Test

@@ -172,10 +172,27 @@ record Entries(
         }
     }
 
+    /**
+     * Compares the target with what this run has read at the source, if the source's list still shows that. Each call costs
+     * Nacos several queries of its database.
+     */
+    private boolean isAsCopied(Pass pass, Item item, Pair pair) throws IOException, InterruptedException {
+        Listed ours = pair.ours();
+        String copied = marks.of(item);
+        if (ours == null || !pass.wasSettled(item) || !copied.startsWith(EntryCopy.outline(pair.theirs()))) {
+            return false;
+        }
+        Values present = EntryCopy.values(EntryCopy.read(target, ours));
+        return present.fingerprint().equals(copied) && pass.settle(item, present, present, () -> {}, () -> {});
+    }
+
     /** {@code planned} counts the entries that a dry run would create. */
     private void settle(Pass pass, Item item, Pair pair, AtomicInteger planned)
             throws IOException, InterruptedException {
         ConfigKey key = pair.theirs().key();
+        if (inventory.product() != Product.REGISTRY && isAsCopied(pass, item, pair)) {
+            return;
+        }
         EntryCopy wanted = inventory.entry(pair.theirs());
         if (wanted == null) {
             pass.leave(item, NOT_RETURNED);

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -69,15 +70,20 @@ final class Pass {
     private final SortedMap<Item, Outcome> outcomes = new ConcurrentSkipListMap<>();
     private final Set<String> notes = new ConcurrentSkipListSet<>();
     private final AtomicInteger successes = new AtomicInteger();
+    private final Set<Item> withoutReleases = ConcurrentHashMap.newKeySet();
+    private final @Nullable Pass copying;
 
+    /** {@code copying} is the pass that this one checks, if any. */
     Pass(
             boolean writes,
+            @Nullable Pass copying,
             Options options,
             Marks marks,
             List<RemoteServer> servers,
             Workers workers,
             Consumer<String> out) {
         this.writes = writes;
+        this.copying = copying;
         this.options = options;
         this.marks = marks;
         this.servers = servers;
@@ -103,6 +109,22 @@ final class Pass {
 
     boolean isMarked(Item item) {
         return !marks.of(item).isEmpty();
+    }
+
+    /** Returns whether the pass that this one checks has left the item equal on both sides. */
+    boolean wasSettled(Item item) {
+        Outcome outcome = copying == null ? null : copying.outcomes.get(item);
+        return outcome != null && (outcome.isCopied() || outcome.state() == State.EQUAL);
+    }
+
+    /** Notes that the source has no gray release of an entry. */
+    void foundNoReleases(Item entry) {
+        withoutReleases.add(entry);
+    }
+
+    /** Returns whether the pass that this one checks has {@linkplain #foundNoReleases noted} that. */
+    boolean hadNoReleases(Item entry) {
+        return copying != null && copying.withoutReleases.contains(entry);
     }
 
     /** {@code present} is null if the target lacks the item. */

@@ -72,9 +72,11 @@ final class Releases {
     void settle(Pass pass, Listed from, Listed to) throws IOException, InterruptedException {
         String entry = ImportMark.name(from.key());
         Set<String> names = new TreeSet<>(known.getOrDefault(from.key(), Set.of()));
-        if (source.isNacos()) {
+        boolean searched = false;
+        // Nacos lists no releases. The search takes two calls for each entry, so a run makes it once.
+        if (source.isNacos() && !pass.hadNoReleases(EntryCopy.item(from.key()))) {
             names.add(GrayRule.BETA);
-            pass.attempt(
+            searched = pass.attempt(
                     new Item(Item.Kind.LIST, "gray releases of " + entry),
                     () -> names.addAll(source.namesInHistory(from)));
         }
@@ -82,6 +84,9 @@ final class Releases {
         for (String name : names) {
             Item item = new Item(Item.Kind.RELEASE, entry + " " + name);
             pass.attempt(item, () -> read(pass, item, name, from, to).ifPresent(all::add));
+        }
+        if (searched && all.size() == names.size() && all.stream().allMatch(each -> each.wanted() == null)) {
+            pass.foundNoReleases(EntryCopy.item(from.key()));
         }
         for (Sides each : all) {
             Optional<String> hidden = wouldHide(each, all);

@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Copies from a source to a target. The source is only read. Nacos as the target can take namespaces and entries only.
@@ -61,16 +62,16 @@ public final class Transfer implements AutoCloseable {
         marks.refill(!options.imports() && targetWasEmptied());
         // The walk copies entry by entry, so a follower that starts again first catches up with a round.
         if (options.follow() && entries.keepsSetsWhole() && !options.history() && hasCopiedBefore()) {
-            new Follower(namespaces, entries, () -> pass(true), out).round();
+            new Follower(namespaces, entries, () -> pass(true, null), out).round();
         }
         Pass copying;
         try {
-            copying = options.dryRun() ? null : walk(true);
+            copying = options.dryRun() ? null : walk(pass(true, null));
         } catch (IOException e) {
             marks.save();
             throw e;
         }
-        Pass comparison = walk(false);
+        Pass comparison = walk(pass(false, copying));
         marks.refill(false);
         marks.notes().forEach(comparison::note);
         source.notes(options).forEach(comparison::note);
@@ -114,14 +115,13 @@ public final class Transfer implements AutoCloseable {
         return true;
     }
 
-    private Pass pass(boolean writes) {
+    private Pass pass(boolean writes, @Nullable Pass copying) {
         List<RemoteServer> servers = Stream.concat(Stream.ofNullable(source.server()), Stream.of(target))
                 .toList();
-        return new Pass(writes, options, marks, servers, workers, out);
+        return new Pass(writes, copying, options, marks, servers, workers, out);
     }
 
-    private Pass walk(boolean writes) throws IOException, InterruptedException {
-        Pass pass = pass(writes);
+    private Pass walk(Pass pass) throws IOException, InterruptedException {
         Set<Options.Part> parts = options.parts();
         Set<String> ids = parts.equals(Set.of(Options.Part.USERS)) ? Set.of() : namespaces.settle(pass);
         if (parts.contains(Options.Part.ENTRIES)) {
@@ -141,7 +141,7 @@ public final class Transfer implements AutoCloseable {
 
     /** After {@link #run}, copies changes of entries until the thread is interrupted. It outlasts any outage. */
     public void follow(Duration interval, Consumer<String> log) throws InterruptedException {
-        Follower follower = new Follower(namespaces, entries, () -> pass(true), log);
+        Follower follower = new Follower(namespaces, entries, () -> pass(true, null), log);
         while (true) {
             follower.round();
             Workers.pause(interval);

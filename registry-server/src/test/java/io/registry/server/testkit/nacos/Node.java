@@ -1,5 +1,7 @@
 package io.registry.server.testkit.nacos;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
 import com.sun.net.httpserver.HttpServer;
 import io.grpc.Server;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
@@ -27,7 +29,7 @@ final class Node {
     static final JsonMapper JSON = new JsonMapper();
 
     /** The URL of each HTTP call. */
-    final Set<String> accessLog = new HashSet<>();
+    final Multiset<String> accessLog = HashMultiset.create();
 
     /** Whether the HTTP calls of 3.3 need a token. */
     boolean needsLogin;

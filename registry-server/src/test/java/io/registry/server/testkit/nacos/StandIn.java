@@ -100,7 +100,14 @@ public final class StandIn implements AutoCloseable {
 
     /** Returns the distinct URLs that a node was asked for. */
     public List<String> accessLog(int node) {
-        return call(() -> List.copyOf(nodes.get(node).accessLog));
+        return call(() -> List.copyOf(nodes.get(node).accessLog.elementSet()));
+    }
+
+    /** Counts the HTTP calls at the first node whose URL has a part. */
+    public long calls(String partOfUrl) {
+        return call(() -> nodes.get(0).accessLog.stream()
+                .filter(url -> url.contains(partOfUrl))
+                .count());
     }
 
     /** Limits a node to as many connections as it has now. */
