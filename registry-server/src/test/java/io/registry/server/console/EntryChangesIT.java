@@ -396,6 +396,17 @@ class EntryChangesIT extends BrowserSuite {
     }
 
     @Test
+    void aNameThatOnlySpeaksOfASecretIsNotMasked() throws IOException {
+        String harmless = "token-header: X-Auth-Token\npassword-reset-url: https://login.example.com/reset\n";
+        entries.publish("masks", "G/login.yaml", harmless + "secret-header: hush", "");
+
+        tab.go("entry?namespaceId=masks&groupName=G&dataId=login.yaml");
+
+        assertThat(page.locator(".entry-text")).hasText(harmless + "secret-header: ••••••••");
+        tab.checkInBothLanguages("masks", "显示敏感值");
+    }
+
+    @Test
     void allDialogsNameAListenerByItsDeclaredAddress() throws IOException {
         entries.publish("public", "DEFAULT_GROUP/named", "1", "");
         String entry = "entry?groupName=DEFAULT_GROUP&dataId=named";

@@ -37,6 +37,7 @@ public final class RandomCommands {
     private static final List<ConfigVersion.Change> CHANGES = List.of(ConfigVersion.Change.values());
     private static final List<HistoryRules> RULES = List.of(HistoryRules.values());
     private static final List<ForcedRefresh> REFRESHES = List.of(ForcedRefresh.values());
+    private static final List<WriteAction> ACTIONS = List.of(WriteAction.values());
     private static final List<OverrideTarget.Scope> SCOPES = List.of(OverrideTarget.Scope.values());
 
     private final Random random;
@@ -120,7 +121,7 @@ public final class RandomCommands {
         } else if (type == ForcedRefresh.class) {
             return REFRESHES.get(random.nextInt(REFRESHES.size()));
         } else if (type == WriteAction.class) {
-            return WriteAction.values()[random.nextInt(WriteAction.values().length)];
+            return ACTIONS.get(random.nextInt(ACTIONS.size()));
         } else if (type == GrayRule.class) {
             return switch (random.nextInt(3)) {
                 case 0 -> new GrayRule(text(), GrayRule.Kind.ADDRESSES, "127.0.0.1,fd00::/" + random.nextInt(129));
