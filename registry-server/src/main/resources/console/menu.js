@@ -72,15 +72,12 @@ export function selector(screen) {
     ({id}) => id === chosen || mayOpen(target(id)),
   );
   if (!options.some(({id}) => id === chosen)) options.push({id: chosen, name: chosen});
-  /** Names need not be unique. @param {{id: string, name: string}} option */
-  const label = ({id, name}) =>
-    options.some(other => other.name === name && other.id !== id) ? `${name} (${id})` : name;
   /** @param {Event} event */
   const changed = event => (location.hash = target(valueOf(event)));
   const choices = repeat(
     options,
     ({id}) => id,
-    option => html`<option value=${option.id} .selected=${option.id === chosen}>${label(option)}</option>`,
+    option => html`<option value=${option.id} .selected=${option.id === chosen}>${option.name}</option>`,
   );
   return html`<div class="selector">
     ${icon('namespaces')}<select aria-label=${t('namespace')} @change=${changed}>

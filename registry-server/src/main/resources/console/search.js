@@ -12,8 +12,8 @@ import {icon, loaded, valueOf} from './ui.js';
 
 /** Of each kind. The server does not count addresses and applications. */
 const HITS_MAX = 8;
-/** An address that has left has no hit, but may still have consumers and a history. */
-const ADDRESS = /^(\d+(\.\d+){3}(:\d+)?|\[?[\da-f]*:[\da-f]*:[\da-f:.]*(%[\w.~-]+)?(\](:\d+)?)?)$/i;
+/** Or a network. An address that has left has no hit, but may still have consumers and a history. */
+const ADDRESS = /^(\d+(\.\d+){3}(:\d+)?|\[?[\da-f]*:[\da-f]*:[\da-f:.]*(%[\w.~-]+)?(\](:\d+)?)?)(\/\d+)?$/i;
 
 export function openSearch() {
   if (document.querySelector('dialog')) return;
@@ -58,6 +58,15 @@ export function openSearch() {
       <a href=${target} @click=${() => dialog.close()}>${icon(picture)}${name} <small>${kind}</small></a>
     </li>`;
 
+  /** A user who may not open an address still sees its services. @param {string} ip */
+  function host(ip) {
+    const kind = t(ip.includes('/') ? 'param.network' : 'address');
+    return (
+      hit('address', ip, kind, link('address', {ip})) ||
+      hit('address', ip, kind, link('services', {namespaceId: '', search: ip}))
+    );
+  }
+
   /** @param {{namespaceId: string, groupName: string}} key */
   const place = ({namespaceId, groupName}) => `${namespaceName(namespaceId)} / ${groupName}`;
 
@@ -67,7 +76,7 @@ export function openSearch() {
     const everywhere = {namespaceId: may('discover', 'services') ? '' : undefined};
     const at = {...everywhere, ...splitAddress(text)};
     const about = [
-      hit('address', text, t('address'), link('address', {ip: text})),
+      host(text),
       hit('consumers', t('whoHas', text), t('consumers'), link('consumers', at)),
       hit('history', t('whatHappened', text), t('history'), link('history', at)),
     ];
@@ -96,7 +105,7 @@ export function openSearch() {
             link('configuration', {namespaceId, search: text, generated: true}),
           ),
         ),
-      ...addresses.filter(ip => ip !== text).map(ip => hit('address', ip, t('address'), link('address', {ip}))),
+      ...addresses.filter(ip => ip !== text).map(host),
       addresses.length === HITS_MAX && hit('search', t('allMatches'), t('hosts'), link('address', {hosts: text})),
       ...applications.map(consumer =>
         hit('consumers', consumer, t('application'), link('consumers', {...everywhere, consumer})),

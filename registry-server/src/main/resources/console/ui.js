@@ -159,6 +159,15 @@ export function placeOf({namespaceId, groupName}) {
   return unusual.length ? html`<small>${unusual.join(' / ')}</small>` : nothing;
 }
 
+/**
+ * Names in a sentence what a rule is for: a service, with its group if that is unusual, or else a namespace.
+ * @param {{namespaceId: string, groupName?: string, serviceName?: string}} scope
+ */
+export function scopeName({namespaceId, groupName, serviceName}) {
+  if (!serviceName) return namespaceName(namespaceId);
+  return groupName === 'DEFAULT_GROUP' ? serviceName : `${groupName} / ${serviceName}`;
+}
+
 /** @param {{ip?: string, port?: number}} at */
 export function addressLink({ip, port}) {
   return ip

@@ -216,6 +216,7 @@ const texts = {
   notRepaired: 'After the repair of {0}, not all members agree or answered. Differing records: {1}.',
   noLeader:
     'This member reaches no leader, so writes have stopped: configuration, persistent instances, settings and accounts cannot be changed. {0} of the {1} members must run and reach each other.',
+  memberSilent: 'The member {0} does not answer.',
   repairEffect: 'Members fetch the differing records from their owners again. This is always safe.',
   standalone:
     'This server is standalone, so no member can join it. To move to a cluster, restore a backup into a new one.',
@@ -262,6 +263,7 @@ const texts = {
   wasDenied: 'Was denied',
   noDenials: 'No call was or would be denied since the members started.',
   anonymous: 'Not logged in',
+  unknownName: 'Unknown name',
   runsThere: '{0} runs at this address, but may not be the caller',
   giveLogin: 'Give this client a valid login',
   resource: 'Resource',
@@ -358,6 +360,7 @@ const texts = {
   'done.repair': 'The records of {0} were repaired, and all members agree.',
   'done.addMember': 'The member {0} was added to the cluster.',
   'done.removeMember': 'The member {0} was removed from the cluster.',
+  nameTaken: 'The namespace {0} has this name already. Both would be shown with their ID.',
   'done.createNamespace': 'The namespace {0} was created.',
   'done.renameNamespace': 'The namespace {0} was renamed to {1}.',
   'done.editNamespace': 'The description of the namespace {0} was saved.',

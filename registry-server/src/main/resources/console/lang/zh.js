@@ -214,6 +214,7 @@ const texts = {
   notRepaired: '修复 {0} 之后，仍有节点不一致或未响应。有差异的记录：{1} 条。',
   noLeader:
     '本节点联系不到 Leader，写入已停止：配置、持久实例、设置和账号都无法修改。{1} 个节点中须有 {0} 个在运行且彼此连通。',
+  memberSilent: '节点 {0} 没有响应。',
   repairEffect: '各节点从所属节点重新获取有差异的记录。此操作始终安全。',
   standalone: '此服务器以单机模式运行，其他节点无法加入。如需改用集群，请将备份恢复到新建的集群。',
   addMember: '添加节点',
@@ -255,6 +256,7 @@ const texts = {
   wasDenied: '已被拒绝',
   noDenials: '各节点启动以来，没有已被拒绝或将被拒绝的调用。',
   anonymous: '未登录',
+  unknownName: '未知用户名',
   runsThere: '{0} 运行在此地址，但未必是调用方',
   giveLogin: '请为该客户端配置有效账号',
   resource: '资源',
@@ -345,6 +347,7 @@ const texts = {
   'done.repair': '{0} 的记录已修复，所有节点一致。',
   'done.addMember': '节点 {0} 已加入集群。',
   'done.removeMember': '节点 {0} 已从集群中移除。',
+  nameTaken: '命名空间 {0} 已使用此名称，两者都将连同 ID 一起显示。',
   'done.createNamespace': '命名空间 {0} 已创建。',
   'done.renameNamespace': '命名空间 {0} 已重命名为 {1}。',
   'done.editNamespace': '命名空间 {0} 的描述已保存。',

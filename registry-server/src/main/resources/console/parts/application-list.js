@@ -6,7 +6,7 @@ import {watch} from '../live.js';
 import {here, link, route} from '../route.js';
 import {count, t, term} from '../text.js';
 import {badge, icon, loaded, pager, placeOf, serviceLink, table} from '../ui.js';
-import {SERVICE_STATES, serviceHealth, serviceState} from './service-frame.js';
+import {SERVICE_STATES, foundAddresses, serviceHealth, serviceState} from './service-frame.js';
 
 /** @typedef {{key: string, name: unknown, of?: ApplicationRow, service?: ServiceRow}} Line */
 
@@ -20,6 +20,10 @@ export function applicationList(page) {
       lines,
       [
         {title: t('application'), cell: line => line.name},
+        page.pageItems.some(row => row.addresses) && {
+          title: t('address'),
+          cell: ({service, of}) => foundAddresses(of ?? service),
+        },
         {title: t('state'), cell: ({service, of}) => (service ? serviceState(service) : of && stateOf(of))},
         {title: t('processes'), kind: 'number', cell: ({of}) => of && count(of.processes)},
         {title: t('interfaces'), kind: 'number', cell: ({of}) => (of?.interfaces ? count(of.interfaces) : nothing)},

@@ -37,6 +37,7 @@ const SEGMENTS = TOPICS.flatMap(([topic = '', ...segments]) =>
   (segments.length ? segments : [topic]).map(segment => ({topic, segment, test: new RegExp(`/${segment}s?\\b`)})),
 );
 const SYNONYMS_MAX = 100;
+const BY_OPERATOR = 'change=remove';
 
 /** @type {Record<string, string>} */
 const REQUESTS = {
@@ -63,10 +64,25 @@ const REQUESTS = {
 /** Nacos's calls for a beta or a tag are those for the entry. @type {Record<string, string>} */
 const GRAY = {'POST.config': 'PUT.gray', 'DELETE.config': 'DELETE.gray'};
 
-/** Returns an unknown call as it is. @param {string} call @param {boolean} [gray] Whether it has named a gray release. */
-export function callName(call, gray) {
-  const kind = REQUESTS[call] ?? classify(call);
-  const [method = '', topic = ''] = ((gray && GRAY[kind]) || kind.replace('POST.gray', 'PUT.gray')).split('.');
+/** The buttons that share a call with others: their text, the call, and what its detail has. */
+const BUTTONS = /** @type {const} */ ([
+  ['disable', '*/override', 'change', 'disable'],
+  ['enable', '*/override', 'change', 'enable'],
+  ['disable', 'PUT */instance', 'enabled', 'false'],
+  ['markHealthy', '*/health/', 'healthy', 'true'],
+  ['markUnhealthy', '*/health/', 'healthy', 'false'],
+]);
+
+/** Returns an unknown call as it is. @param {string} call @param {Record<string, string | undefined>} [values] Its detail. */
+export function callName(call, values = {}) {
+  const [button] =
+    BUTTONS.find(([, pattern, name, value]) => values[name] === value && call.match(pattern.replace('*', '.*'))) ?? [];
+  if (button) return t(button);
+  const kind = kindOf(call);
+  const [method = '', topic = ''] = (
+    ((values.grayName ?? values.tag) && GRAY[kind]) ||
+    kind.replace('POST.gray', 'PUT.gray')
+  ).split('.');
   const [verb, noun] = [term('verb', method, ''), term('topic', topic, '')];
   return term('call', `${method}.${topic}`, verb && noun ? t('verbAndNoun', verb, noun) : call);
 }
@@ -74,14 +90,23 @@ export function callName(call, gray) {
 /** @param {string} [kind] As the server names it. @param {string} [error] What the caller was told. */
 export const denialCause = (kind, error) => term('denial', kind, '') || detail(error);
 
-/** A connection has no heartbeats: it times out if its client was asked to move. @param {{cause?: string, clientId?: string}} event */
-export const instanceCause = ({cause, clientId = '#'}) =>
-  cause === 'silence' && !clientId.includes('#') ? t('notMoved') : term('cause', cause);
+/** @param {{cause?: string, clientId?: string, detail?: string}} event */
+export function instanceCause({cause, clientId = '#', detail}) {
+  if (detail === BY_OPERATOR) return t('cause.operator');
+  // A connection has no heartbeats: it times out if its client was asked to move.
+  return cause === 'silence' && !clientId.includes('#') ? t('notMoved') : term('cause', cause);
+}
 
-/** @param {string} call */
-function classify(call) {
+/** The id of a client without a connection is its address and whether it is ephemeral. @param {string} id */
+export function clientName(id) {
+  const [, address, ephemeral] = /^(.+)#(true|false)$/.exec(id) ?? [];
+  return address ? `${address} (${term('client', ephemeral)})` : id;
+}
+
+/** Returns "METHOD.topic". @param {string} call */
+export function kindOf(call) {
   const [method, path = ''] = call.split(' ');
-  return `${method}.${SEGMENTS.find(({test}) => test.test(path))?.topic}`;
+  return REQUESTS[call] ?? `${method}.${SEGMENTS.find(({test}) => test.test(path))?.topic}`;
 }
 
 /** Tells the server which recorded texts the words of a search stand for, since it knows no translation. */
@@ -90,12 +115,18 @@ export function synonyms(search = '') {
     SEGMENTS.map(({segment}) => `${method} */${segment}`),
   );
   const labels = [
+    ['*|DELETE *', `${t('remove')} ${t('verb.DELETE')}`],
+    [`gone|*|${BY_OPERATOR}`, t('cause.operator')],
+    ...BUTTONS.map(([text, call, name, value]) => [`*|${call}*|*${name}=${value}*`, t(text)]),
     ...terms('kind').map(([kind, label]) => [`${kind}|*`, label]),
     ...terms('cause').map(([cause, label]) => [`*|${cause}*`, label]),
     ...terms('param').map(([name, label]) => [`*|*|*${name}*`, label]),
     ['started|*', `${t('firstStart')} ${t('restart')}`],
     ['stopped|*', t('orderlyStop')],
-    ...[...Object.keys(REQUESTS), ...calls].map(call => [`*|${call}*`, callName(call)]),
+    ...[...Object.keys(REQUESTS), ...calls].map(call => [
+      `*|${call}*`,
+      `${callName(call)} ${term('also', kindOf(call), '')}`,
+    ]),
   ];
   /** A few Latin letters occur in too many words. @param {string} label @param {string} word */
   const has = (label, word) => (/^\w{1,3}$/.test(word) ? label.split(/\W/) : label).includes(word);

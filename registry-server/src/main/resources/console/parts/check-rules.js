@@ -11,7 +11,20 @@ import {announce} from '../outcome.js';
 import {may} from '../rights.js';
 import {listing, redraw} from '../route.js';
 import {t, term} from '../text.js';
-import {badge, button, card, failed, icon, loaded, notice, pager, permission, table, writeButton} from '../ui.js';
+import {
+  badge,
+  button,
+  card,
+  failed,
+  icon,
+  loaded,
+  notice,
+  pager,
+  permission,
+  scopeName,
+  table,
+  writeButton,
+} from '../ui.js';
 import {checkReason} from './checks.js';
 
 const CHECK = 'admin/ns/check';
@@ -188,9 +201,8 @@ function removeCheck(check) {
   const scope = {namespaceId, groupName, serviceName};
   propose({
     title: () => t('removeCheck'),
-    report: () =>
-      t(serviceName ? 'done.removeCheck' : 'done.removeDefaultCheck', serviceName ?? namespaceName(namespaceId)),
-    subject: serviceName ?? namespaceName(namespaceId),
+    report: () => t(serviceName ? 'done.removeCheck' : 'done.removeDefaultCheck', scopeName(scope)),
+    subject: scopeName(scope),
     need: permission('operate', scope),
     effect: () => t(serviceName ? 'removeCheckEffect' : 'removeDefaultCheckEffect'),
     calls: () => ({method: 'DELETE', path: CHECK, params: scope}),

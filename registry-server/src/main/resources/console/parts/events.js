@@ -7,7 +7,8 @@ import {link} from '../route.js';
 import {session} from '../session.js';
 import {t, term, time} from '../text.js';
 import {addressLink, badge, memberName, placeOf, serviceLink, table, textLink} from '../ui.js';
-import {callName, denialCause, instanceCause} from './calls.js';
+import {callName, clientName, denialCause, instanceCause, kindOf} from './calls.js';
+import {percent} from './service-settings.js';
 
 /** @type {Record<string, import('../ui.js').Tone>} */
 const TONES = {
@@ -37,6 +38,9 @@ const IN_COLUMNS = [
   'ip',
   'port',
   'username',
+  'network',
+  'zone',
+  'change',
 ];
 
 /** Only administrators may see all callers. */
@@ -100,12 +104,21 @@ function subject(event, members) {
   if (event.service) return serviceLink(event.service);
   if (event.resource) return denied(event.resource);
   if (entry) return [textLink(entry.dataId, link('entry', entry)), placeOf(entry)];
-  if (namespaceId) return html`${namespaceName(namespaceId)}<small>${t('namespace')}</small>`;
-  if (values.username) return html`${values.username}<small>${t('user')}</small>`;
-  if (values.role) return html`${values.role}<small>${t('role')}</small>`;
-  const ofMember = ['started', 'stopped', 'dropped'].includes(event.kind);
-  return ofMember ? html`${names(members)}<small>${t('member')}</small>` : nothing;
+  const topic = event.kind === 'operated' ? kindOf(event.cause ?? '').split('.')[1] : undefined;
+  const ofMember = ['started', 'stopped', 'dropped'].includes(event.kind) ? names(members) : undefined;
+  const named = /** @type {const} */ ([
+    ['namespace', namespaceId && knownName(namespaceId, values.namespaceName)],
+    ['param.network', values.network && textLink(values.network, link('address', {ip: values.network}))],
+    ['zone', topic === 'zone' ? values.name : values.zone],
+    ['member', topic === 'member' ? (values.address ?? values.id) : ofMember],
+    ['user', values.username],
+    ['role', values.role],
+  ]).find(([, name]) => name);
+  return named ? html`${named[1]}<small>${t(named[0])}</small>` : nothing;
 }
+
+/** A deleted namespace has only the name that was recorded. @param {string} id */
+const knownName = (id, recorded = id) => (namespaceName(id) === id ? recorded : namespaceName(id));
 
 /** Names an entry as elsewhere, and anything wider as its permission. @param {string} resource */
 function denied(resource) {
@@ -117,9 +130,8 @@ function denied(resource) {
 /** @param {HistoryEvent} event @param {string} [denial] */
 function cause(event, denial) {
   const {kind, cause = '', count, clientId = ''} = event;
-  const {grayName, tag} = parse(event).values;
   const run = /^incarnation (\d+)$/.exec(cause)?.[1];
-  let text = kind === 'operated' ? callName(cause, Boolean(grayName ?? tag)) : instanceCause(event);
+  let text = kind === 'operated' ? callName(cause, parse(event).values) : instanceCause(event);
   if (kind === 'refused') text = denialCause(denial, cause);
   if (run) text = kind === 'stopped' ? t('orderlyStop') : run === '1' ? t('firstStart') : t('restart', Number(run) - 1);
   // The id of a member's imports; that of an HTTP client has a #.
@@ -134,7 +146,8 @@ function details(event) {
   const {kind, detail = ''} = event;
   if (kind === 'refused') return html`<small title=${detail}>${callName(detail)}</small>`;
   if (detail.startsWith('still listed: ')) return html`<small>${t('stillListed')}</small>`;
-  const hidden = kind.startsWith('drain') ? ['id'] : IN_COLUMNS;
+  const hidden =
+    kind.startsWith('drain') || /\/member$/.test(event.cause ?? '') ? [...IN_COLUMNS, 'id', 'address'] : IN_COLUMNS;
   const {values} = parse(event);
   /** @param {string} name */
   const label = name => term(values.grayName ? 'rule' : 'param', name, term('param', name));
@@ -147,7 +160,10 @@ function details(event) {
 /** @param {string} name @param {string} value */
 function spell(name, value) {
   if (name.endsWith('Millis')) return value === '0' ? t('never') : time(Number(value));
-  if (name === 'checkType') return term('checker', value);
+  if (name === 'checkType' || name === 'type') return term('checker', value);
+  if (name === 'protectThreshold') return Number(value) < 0 ? t('off') : `${percent(Number(value))}%`;
+  if (name === 'clientId') return clientName(value);
+  if (name === 'namespaces') return value.split(',').map(namespaceName).join(', ');
   if (name === 'scope' || name === 'action') return term(name, value);
   if (
     !['healthy', 'enabled', 'ephemeral', 'weight', 'ports', 'readOnly', 'nearby', 'useInstancePort4Check'].includes(

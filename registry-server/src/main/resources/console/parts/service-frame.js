@@ -88,3 +88,6 @@ const serviceTrail = ({namespaceId, groupName}) => [
 
 /** The breadcrumbs of another screen about a service. @param {Service} service @returns {[string, string][]} */
 export const trailThrough = service => [...serviceTrail(service), [service.serviceName, link('service', service)]];
+
+/** Shows why a search by address has found a row. @param {{addresses?: string[]}} [row] */
+export const foundAddresses = row => row?.addresses?.map(each => html`<div class="address">${each}</div>`);

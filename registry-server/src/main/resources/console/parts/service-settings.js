@@ -16,7 +16,7 @@ import {editedMetadata, metadata, metadataField, metadataParam} from './metadata
 const PATH = 'admin/ns/service';
 
 /** Returns nothing for a threshold that is off. @param {number} [share] */
-const percent = (share = -1) => (share < 0 ? '' : String(Number((share * 100).toPrecision(7))));
+export const percent = (share = -1) => (share < 0 ? '' : String(Number((share * 100).toPrecision(7))));
 
 /** @param {string} [percentage] */
 const thresholdEffect = percentage => (percentage ? t('thresholdEffect', percentage) : t('noThresholdEffect'));

@@ -29,12 +29,6 @@ export function subscriptionTable(rows, sortable, holders) {
           sort: by('state'),
           cell: row => html`${state(row)}<small>${holders && !row.holds ? t('mayHave') : ''}</small>`,
         },
-        {title: t('sent'), kind: 'number', cell: row => row.sentRevision},
-        {
-          title: t('acknowledged'),
-          kind: 'number',
-          cell: row => (row.protocol === 'udp' ? '–' : row.acknowledgedRevision),
-        },
         {title: t('member'), sort: by('member'), cell: row => memberName(row.member)},
       ],
       {

@@ -10,7 +10,20 @@ import {namespaceName} from '../namespaces.js';
 import {announce} from '../outcome.js';
 import {may} from '../rights.js';
 import {t} from '../text.js';
-import {addressLink, badge, button, card, failed, icon, loaded, notice, permission, table, writeButton} from '../ui.js';
+import {
+  addressLink,
+  badge,
+  button,
+  card,
+  failed,
+  icon,
+  loaded,
+  notice,
+  permission,
+  scopeName,
+  table,
+  writeButton,
+} from '../ui.js';
 import {drain, endDrain} from './drains.js';
 
 const RULE = 'admin/ns/traffic';
@@ -123,9 +136,8 @@ export function removeRule(rule) {
   const scope = {namespaceId, groupName, serviceName};
   propose({
     title: () => t('removeRule'),
-    report: () =>
-      t(serviceName ? 'done.removeRule' : 'done.removeDefaultRule', serviceName ?? namespaceName(namespaceId)),
-    subject: serviceName ?? namespaceName(namespaceId),
+    report: () => t(serviceName ? 'done.removeRule' : 'done.removeDefaultRule', scopeName(scope)),
+    subject: scopeName(scope),
     need: permission('operate', scope),
     effect: () => t(serviceName ? 'removeRuleEffect' : 'removeDefaultRuleEffect'),
     calls: () => ({method: 'DELETE', path: RULE, params: scope}),
@@ -258,8 +270,11 @@ function warmingCard({warming, warmingCount}) {
       warming,
       [
         {title: t('address'), cell: addressLink},
-        {title: t('weight'), cell: row => t('shownWeight', String(row.shownWeight), String(row.weight))},
-        {title: t('state'), cell: row => badge('plain', row.started ? `${row.percent}%` : t('warmUpWaits'))},
+        {title: t('weight'), cell: row => row.weight},
+        {
+          title: t('state'),
+          cell: row => badge('plain', row.started ? t('warmUpShare', row.percent) : t('warmUpWaits')),
+        },
       ],
       {key: row => `${row.ip} ${row.port} ${row.clusterName}`},
     ),

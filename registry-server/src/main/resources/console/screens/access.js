@@ -62,7 +62,7 @@ function denied() {
               title: t('user'),
               sort: 'user',
               cell: ({denial, application, applicationAtAddress: guess}) =>
-                html`${denial.user || t('anonymous')}<small
+                html`${denial.user || t(denial.reason === 'login failed' ? 'unknownName' : 'anonymous')}<small
                     >${[application, denial.address, guess && t('runsThere', guess)].filter(Boolean).join(' · ')}</small
                   >`,
             },
@@ -106,7 +106,7 @@ function resource(pattern) {
 /** @param {Denial} row */
 function remedy(row) {
   if (row.granted) return badge('good', t('granted'));
-  if (!row.denial.user) return t('giveLogin');
+  if (!row.denial.user || row.denial.kind === 'wrong-login') return t('giveLogin');
   if (row.denial.kind !== 'no-permission') return nothing;
   // The report names only read-only tokens, and no user's name has a blank.
   if (row.denial.user.includes(' ')) return t('onlyReading');

@@ -1,6 +1,7 @@
 /** @import {Params} from '../types.js' */
 import {html, nothing} from '../lit.js';
 import {watch} from '../live.js';
+import {clientName} from '../parts/calls.js';
 import {drain, drainTable} from '../parts/drains.js';
 import {instanceTable} from '../parts/instances.js';
 import {subscriptionTable} from '../parts/subscriptions.js';
@@ -26,7 +27,7 @@ export function view() {
   const {clientId} = route().params;
   const address = chosenAddress();
   const network = !clientId && address.ip?.includes('/') ? address.ip : undefined;
-  const name = clientId ?? network ?? joinAddress(address);
+  const name = clientId ? clientName(clientId) : (network ?? joinAddress(address));
   const target = clientId ? {clientId} : address;
   const {visible} = onlyVisible();
   const mayDrain = may('operate', 'services');
@@ -39,12 +40,10 @@ export function view() {
     clientId
       ? nothing
       : linkButton([icon('consumers'), t('whoHasIt')], link('consumers', {...address, namespaceId: ''})),
-    network
-      ? nothing
-      : linkButton(
-          [icon('history'), t('history')],
-          link('history', {...(clientId ? {search: clientId} : address), namespaceId: ''}),
-        ),
+    linkButton(
+      [icon('history'), t('history')],
+      link('history', {...(clientId ? {search: clientId} : address), namespaceId: ''}),
+    ),
   ];
   return [
     heading(
@@ -62,17 +61,18 @@ export function view() {
     drains && (!name || drains.data?.totalCount)
       ? card(t('drains'), loaded(drains, drainTable), name ? nothing : filter('extra.search', t('search')))
       : nothing,
-    network ? nothing : name ? contents(target, clientId ?? address.ip) : hosts(),
+    name && !network ? contents(target, clientId ?? address.ip) : hosts(network),
     name && !mayDrain ? html`<p class="footnote">${t('drainNeedsAll')}</p>` : nothing,
   ];
 }
 
-function hosts() {
+/** @param {string} [network] */
+function hosts(network) {
   // Links call every cursor `before`, so that a new filter drops it.
   const {hosts: search, before: after} = route().params;
   return card(
     t('hosts'),
-    loaded(watch('admin/ns/hosts', onlyVisible(), {search, after}), page => [
+    loaded(watch('admin/ns/hosts', onlyVisible(), {search: network ?? search, after}), page => [
       table(
         page.hosts,
         [
@@ -99,7 +99,7 @@ function hosts() {
           </div>`
         : nothing,
     ]),
-    filter('hosts', t('search')),
+    network ? nothing : filter('hosts', t('search')),
   );
 }
 

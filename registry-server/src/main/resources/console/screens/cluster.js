@@ -37,9 +37,7 @@ export function view() {
   return [
     heading(t('cluster'), t('clusterLead')),
     loaded(summary, ({members, notificationTargets}) => [
-      members.some(({leader}) => leader)
-        ? nothing
-        : notice('bad', t('noLeader', majority(members.length), members.length)),
+      trouble(members),
       members.some(({figures}) => figures?.finalized === false) ? notice('warn', t('notFinalized')) : nothing,
       card(
         t('members'),
@@ -72,6 +70,20 @@ export function view() {
 }
 
 /** @param {Member[]} members */
+function trouble(members) {
+  // The others no longer answer a removed member, which says nothing about them.
+  if (members.length && !members.some(({self}) => self)) return notice('bad', t('error.removed-member'));
+  /** @param {string} text @param {string} reason Of the problem that has the advice. */
+  const advised = (text, reason) =>
+    html`<span>${text} <strong>${t('advice')}</strong> ${term('advice', reason)}</span>`;
+  if (!members.some(({leader}) => leader))
+    return notice('bad', advised(t('noLeader', majority(members.length), members.length), 'no-majority'));
+  return members
+    .filter(({figures}) => !figures)
+    .map(({address}) => notice('warn', advised(t('memberSilent', address), 'unreachable')));
+}
+
+/** @param {Member[]} members */
 function memberTable(members) {
   return table(
     members,
@@ -90,7 +102,12 @@ function memberTable(members) {
       {title: t('role'), cell: row => row.figures && t(row.leader ? 'leader' : 'follower')},
       {title: t('memberVersion'), cell: ({figures}) => figures?.version},
       {title: t('uptime'), cell: ({figures}) => uptime(figures?.startedMillis)},
-      {title: t('instances'), kind: 'number', cell: ({figures}) => figures && count(figures.instances)},
+      // A member counts the instances of all services.
+      may('discover', 'services') && {
+        title: t('instances'),
+        kind: 'number',
+        cell: ({figures}) => figures && count(figures.instances),
+      },
       {title: t('connections'), kind: 'number', cell: ({figures}) => figures && count(figures.connections)},
       {title: t('subscriptions'), kind: 'number', cell: ({figures}) => figures && count(figures.subscriptions)},
       members.length > 1 &&
@@ -222,6 +239,6 @@ function remove({id, address}, left) {
     need: t('administrator'),
     dangerous: true,
     effect: () => t('removeMemberEffect', left, majority(left)),
-    calls: () => ({method: 'DELETE', path: PATH, params: {id}}),
+    calls: () => ({method: 'DELETE', path: PATH, params: {id, address}}),
   });
 }

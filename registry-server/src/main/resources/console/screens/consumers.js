@@ -1,12 +1,13 @@
-/** @import {Params, Responses} from '../types.js' */
+/** @import {Params, Responses, Service} from '../types.js' */
 import {joined} from '../errors.js';
 import {html, nothing} from '../lit.js';
 import {watch} from '../live.js';
+import {namespaceName} from '../namespaces.js';
 import {trailThrough} from '../parts/service-frame.js';
 import {sickness} from '../parts/sickness.js';
 import {subscriptionTable} from '../parts/subscriptions.js';
 import {administers, may} from '../rights.js';
-import {chosenAddress, chosenService, joinAddress, link, listing, route} from '../route.js';
+import {chosenAddress, chosenService, here, joinAddress, link, listing, route} from '../route.js';
 import {t, term} from '../text.js';
 import {
   card,
@@ -24,6 +25,8 @@ import {
   serviceFilters,
 } from '../ui.js';
 
+const EXPLAINED_MAX = 5;
+
 export function view() {
   const {ip, port} = chosenAddress();
   const {namespaceId, name, zone, consumer, behind, user} = route().params;
@@ -34,11 +37,11 @@ export function view() {
   const verdict = sought && !behind ? true : undefined;
   const filtered = Boolean(namespaceId || service || name || consumer || listing().search);
   const whole = !filtered && may('discover', 'services');
-  const explainable = service && held.ip && port;
+  const explainable = (service || name) && held.ip && port;
   const need = permission('discover', service ?? {namespaceId});
   const found = watch(
     'admin/ns/consumers',
-    {...chosen, ...held, name, partly: consumer && !explainable, behind, verdict},
+    {...chosen, ...held, name, partly: Boolean(consumer) || undefined, behind, verdict},
     listing(),
   );
   return [
@@ -55,7 +58,7 @@ export function view() {
         ['true', t('behind')],
       ]),
     ),
-    explainable ? explanation({...chosen, ...held, user}, need) : nothing,
+    explainable ? explanations({...held, consumer, user}, need) : nothing,
     loaded(
       found,
       data =>
@@ -98,19 +101,45 @@ function verdictView({verdict, unconfirmed = []}, sought, whole) {
   ];
 }
 
-/** @param {Params} params @param {string} need */
-function explanation(params, need) {
+/** Without a namespace, a name stands for all services that have it. @param {Params} params @param {string} need */
+function explanations(params, need) {
+  const service = chosenService();
+  if (service) return explanation(service, params, need);
+  const {namespaceId, name} = route().params;
   return loaded(
-    watch('admin/ns/explain', params),
-    ({reason, text, instance}) =>
-      notice(
-        reason === 'serving' ? 'good' : 'warn',
-        html`<span role="status"
-          ><strong>${params.ip}:${params.port}</strong> ${term('reason', reason, text)}
-          ${instance?.source === 'mirror' ? t('mirroredInstance') : ''}
-          ${instance?.sick ? sickness(instance.sick) : nothing}</span
-        >`,
-      ),
+    watch('admin/ns/catalog', {namespaceId, search: name, pageSize: 500}),
+    ({pageItems}) => {
+      const named = pageItems.filter(row => row.service.serviceName === name);
+      return [
+        named.length ? nothing : notice('warn', t('noService')),
+        named.slice(0, EXPLAINED_MAX).map(row => explanation(row.service, params, need)),
+        named.length > EXPLAINED_MAX ? notice('plain', t('explainMore', named.length - EXPLAINED_MAX)) : nothing,
+      ];
+    },
+    need,
+  );
+}
+
+/** @param {Service} service @param {Params} params @param {string} need */
+function explanation(service, params, need) {
+  const {ip, port} = chosenAddress();
+  const place = chosenService() ? '' : ` (${namespaceName(service.namespaceId)} / ${service.groupName})`;
+  return loaded(
+    watch('admin/ns/explain', {...service, ...params}),
+    ({reason, text, instance, similarConsumers}) =>
+      similarConsumers
+        ? notice('info', [
+            html`<span role="status">${t('similarConsumers', String(params.consumer))}${place}</span>`,
+            html`<span>${similarConsumers.map(consumer => [linkButton(consumer, here({consumer})), ' '])}</span>`,
+          ])
+        : notice(reason === 'serving' ? 'good' : 'warn', [
+            html`<span role="status"
+              ><strong>${ip}:${port}</strong>${place} ${term('reason', reason, text)}
+              ${instance?.source === 'mirror' ? t('mirroredInstance') : ''}
+              ${instance?.sick ? sickness(instance.sick) : nothing}</span
+            >`,
+            reason === 'serving' ? nothing : linkButton(t('history'), link('history', {...service, ip, port})),
+          ]),
     need,
   );
 }

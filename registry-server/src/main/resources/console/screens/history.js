@@ -2,7 +2,7 @@
 import {serverNow} from '../clock.js';
 import {html, nothing} from '../lit.js';
 import {connection, once, watch} from '../live.js';
-import {synonyms} from '../parts/calls.js';
+import {clientName, synonyms} from '../parts/calls.js';
 import {audit, eventTable} from '../parts/events.js';
 import {trailThrough} from '../parts/service-frame.js';
 import {onlyVisible} from '../rights.js';
@@ -178,7 +178,7 @@ function past(service, oldest, need) {
                 : badge(healthy ? 'good' : 'bad', t(healthy ? 'healthy' : 'state.unhealthy')),
           },
           {title: t('instanceCluster'), cell: row => row.clusterName},
-          {title: t('client'), cell: row => row.clientId},
+          {title: t('client'), cell: row => clientName(row.clientId)},
         ]),
         pager(instances),
       ],

@@ -10,7 +10,21 @@ import {removeRule} from '../parts/traffic.js';
 import {administers} from '../rights.js';
 import {chosenNamespace, here, link, route} from '../route.js';
 import {count, t} from '../text.js';
-import {badge, button, card, filter, heading, icon, linkButton, loaded, notice, pager, table, textLink} from '../ui.js';
+import {
+  badge,
+  button,
+  card,
+  filter,
+  heading,
+  icon,
+  linkButton,
+  loaded,
+  notice,
+  pager,
+  scopeName,
+  table,
+  textLink,
+} from '../ui.js';
 
 const PATH = 'admin/core/namespace';
 
@@ -98,6 +112,12 @@ const fields = row => [
   {name: 'description', label: t('entryField.desc'), value: row?.description, optional: true},
 ];
 
+/** Nacos allows a name twice, so the server does too. @param {Values} values @param {Namespace} [own] */
+function namesake({name}, own) {
+  const other = rows().data?.find(each => each.name === name?.trim() && each.namespaceId !== own?.namespaceId);
+  return other ? notice('warn', t('nameTaken', other.namespaceId)) : nothing;
+}
+
 /** @param {Namespace} [unnamed] One that is in use, but was never created. */
 function create(unnamed) {
   const [name, description] = fields(unnamed);
@@ -110,7 +130,7 @@ function create(unnamed) {
     subject: values => unnamed?.namespaceId ?? values.name,
     need: t('administrator'),
     fields: unnamed ? [name, description] : [name, id, description],
-    effect: () => t(unnamed ? 'namespaces.renameEffect' : 'namespaces.createEffect'),
+    effect: values => [namesake(values, unnamed), t(unnamed ? 'namespaces.renameEffect' : 'namespaces.createEffect')],
     calls: values => write('POST', {namespaceId: unnamed?.namespaceId, ...values}),
   });
 }
@@ -134,7 +154,7 @@ function rename(row) {
     subject: row.name,
     need: t('administrator'),
     fields: fields(row),
-    effect: () => t('namespaces.renameEffect'),
+    effect: values => [namesake(values, row), t('namespaces.renameEffect')],
     calls: values => write('PUT', {namespaceId: row.namespaceId, ...values}),
     undo: () => write('PUT', valuesOf(row)),
     guard: guard(row),
@@ -153,7 +173,7 @@ function obstacles(namespaceId) {
   /** A rule may have no service that would lead to it. @param {import('../types/naming.js').TrafficRule} rule */
   const ruleObstacle = rule =>
     obstacle(
-      rule.serviceName ? t('namespaces.hasRule', rule.serviceName) : t('namespaces.hasDefaultRule'),
+      rule.serviceName ? t('namespaces.hasRule', scopeName(rule)) : t('namespaces.hasDefaultRule'),
       button(t('removeRule'), () => {
         document.querySelector('dialog')?.close();
         removeRule(rule);

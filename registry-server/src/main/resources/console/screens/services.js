@@ -6,7 +6,7 @@ import {namespaceName} from '../namespaces.js';
 import {applicationList} from '../parts/application-list.js';
 import {firstStep} from '../parts/first-step.js';
 import {metadata} from '../parts/metadata.js';
-import {SERVICE_STATES, applicationLink, serviceHealth, serviceState} from '../parts/service-frame.js';
+import {SERVICE_STATES, applicationLink, foundAddresses, serviceHealth, serviceState} from '../parts/service-frame.js';
 import {createService} from '../parts/service-settings.js';
 import {anyIn} from '../rights.js';
 import {link, listing, route} from '../route.js';
@@ -86,6 +86,7 @@ function serviceList(page) {
       [
         {title: t('service'), sort: 'service', cell: row => serviceLink(row.service)},
         page.pageItems.some(row => row.application) && {title: t('application'), cell: applicationLink},
+        page.pageItems.some(row => row.addresses) && {title: t('address'), cell: foundAddresses},
         {
           title: t('state'),
           cell: row => [

@@ -13,9 +13,9 @@
  * @typedef {{service: Service, ephemeral: boolean, instances: number, serving: number, unhealthy: number,
  *   disabled: number, mirrored?: number, metadata?: Record<string, string>,
  *   outage?: {sinceMillis: number, subscriptions: number}, application?: string, avoided?: number,
- *   retained?: number}} ServiceRow
+ *   retained?: number, addresses?: string[]}} ServiceRow
  * @typedef {{namespaceId: string, application: string, processes: number, interfaces: number, service?: ServiceRow,
- *   providers: number, serving: number, unhealthy: number,
+ *   providers: number, serving: number, unhealthy: number, addresses?: string[],
  *   state?: 'down' | 'empty' | 'none-serving' | 'partly-serving' | 'serving'}} ApplicationRow
  * @typedef {{summary: ServiceRow, revision: number, protectThreshold?: number, reachProtectionThreshold: boolean,
  *   dnsName?: string, instances: Page<Instance>}} ServiceDetail
@@ -59,7 +59,8 @@
  *     verdict?: {confirmed: boolean, reason: 'holders' | 'emptied' | 'unreachable' | 'reconnecting',
  *       subject?: string},
  *     unconfirmed?: {reason: 'udp' | 'mirror' | 'last-instance', count: number, consumers: string[]}[]},
- *   'admin/ns/explain': {shown: boolean, reason: string, text: string, instance?: Instance, lastServing?: boolean},
+ *   'admin/ns/explain': {shown: boolean, reason: string, text: string, instance?: Instance, lastServing?: boolean,
+ *     similarConsumers?: string[]},
  *   'admin/ns/drain/list': Page<Drain>,
  *   'admin/ns/drain/preview': {instances: number, services: number, emptiedCount: number, emptied: Service[]},
  *   'admin/ns/zone/list': Zone[],

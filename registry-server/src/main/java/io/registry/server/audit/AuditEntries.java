@@ -2,6 +2,7 @@ package io.registry.server.audit;
 
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
+import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.client.ConnectionIds;
 import io.registry.server.core.client.HeartbeatIds;
 import io.registry.server.core.event.Origin;
@@ -22,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 final class AuditEntries {
 
     private static final String PERSISTENT_SUFFIX = "#false";
+
+    /** In characters. It leaves room for the rest of a drain's detail. */
+    private static final int NAMESPACES_MAX = 1_000;
 
     private AuditEntries() {}
 
@@ -114,11 +118,17 @@ final class AuditEntries {
                     0));
         }
         if (event instanceof RegistryEvent.Drained drained) {
-            return ofDrain(atMillis, AuditEntry.Kind.DRAINED, drained.drain(), drained.origin(), "drained");
+            return ofDrain(
+                    atMillis,
+                    AuditEntry.Kind.DRAINED,
+                    drained.drain(),
+                    drained.origin(),
+                    "drained",
+                    drained.namespaces());
         }
         if (event instanceof RegistryEvent.DrainEnded ended) {
             String cause = ended.origin() == null ? "expired" : "removed";
-            return ofDrain(atMillis, AuditEntry.Kind.DRAIN_ENDED, ended.drain(), ended.origin(), cause);
+            return ofDrain(atMillis, AuditEntry.Kind.DRAIN_ENDED, ended.drain(), ended.origin(), cause, List.of());
         }
         if (event instanceof RegistryEvent.Operated done) {
             return List.of(of(
@@ -160,12 +170,22 @@ final class AuditEntries {
 
     /** Returns one entry per host, so that a search for any of them finds the drain. */
     private static List<AuditEntry> ofDrain(
-            long atMillis, AuditEntry.Kind kind, Drain drain, @Nullable Origin origin, String cause) {
-        String expiry =
-                drain.expiresAtMillis() == InstanceOverride.NEVER ? "" : " expiresAtMillis=" + drain.expiresAtMillis();
+            long atMillis,
+            AuditEntry.Kind kind,
+            Drain drain,
+            @Nullable Origin origin,
+            String cause,
+            List<String> namespaces) {
+        String start = "id=" + drain.id()
+                + (drain.expiresAtMillis() == InstanceOverride.NEVER
+                        ? ""
+                        : " expiresAtMillis=" + drain.expiresAtMillis())
+                + (namespaces.isEmpty()
+                        ? ""
+                        : " namespaces=" + UntrustedText.truncate(String.join(",", namespaces), NAMESPACES_MAX));
         if (drain.isOfArea()) {
             String area = drain.zone().isEmpty() ? " network=" + drain.network() : " zone=" + drain.zone();
-            return List.of(of(atMillis, kind, null, "", 0, "", origin, cause, "id=" + drain.id() + expiry + area, 0));
+            return List.of(of(atMillis, kind, null, "", 0, "", origin, cause, start + area, 0));
         }
         List<AuditEntry> entries = new ArrayList<>();
         List<Drain.Address> addresses = drain.distinctAddresses();
@@ -177,7 +197,7 @@ final class AuditEntries {
             String listed = ports.isEmpty()
                     ? "all"
                     : ports.stream().map(String::valueOf).collect(Collectors.joining(","));
-            String detail = "id=" + drain.id() + expiry + " ports=" + listed;
+            String detail = start + " ports=" + listed;
             entries.add(
                     of(atMillis, kind, null, ip, ports.size() == 1 ? ports.get(0) : 0, "", origin, cause, detail, 0));
         }

@@ -33,12 +33,12 @@ final class RecentDenials {
         });
     }
 
-    /** A caller without a login needs only one remedy, so it has one line. */
+    /** A caller without a login has one line for each reason, whatever it has asked for. */
     private static boolean isRepeated(DenialReport.Line earlier, DenialReport.Line line) {
-        return line.user().isEmpty()
-                || (earlier.action().equals(line.action())
-                        && earlier.resource().equals(line.resource())
-                        && earlier.why().equals(line.why()));
+        return earlier.why().equals(line.why())
+                && (line.user().isEmpty()
+                        || (earlier.action().equals(line.action())
+                                && earlier.resource().equals(line.resource())));
     }
 
     List<DenialReport.Line> lines() {

@@ -48,9 +48,9 @@ final class AccessRoutes {
             kind = DenialKind.of(reason);
         }
 
-        /** A caller without a login has one row, whatever it last asked of each member. */
+        /** A caller without a login has one row for each reason of a real denial, whatever it last asked of each member. */
         Denial key() {
-            return user.isEmpty() ? new Denial("", address, "", "", "", denied, null) : this;
+            return user.isEmpty() ? new Denial("", address, "", "", denied == null ? "" : reason, denied, null) : this;
         }
     }
 

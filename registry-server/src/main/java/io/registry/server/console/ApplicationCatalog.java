@@ -3,7 +3,9 @@ package io.registry.server.console;
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
 import io.registry.server.core.model.Dubbo;
+import io.registry.server.core.model.naming.Namespace;
 import io.registry.server.core.outage.Outages;
+import io.registry.server.core.persistent.PersistentStore;
 import io.registry.server.core.service.ServiceManager;
 import io.registry.server.core.service.ServiceView;
 import io.registry.server.diagnostics.ApplicationNames;
@@ -28,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * Groups services by application. A Dubbo interface belongs to the applications that its instances name, and any other
  * service is an application by itself. Only the instances of interfaces are scanned. Any thread.
  */
-record ApplicationCatalog(ServiceManager services, Outages outages) {
+record ApplicationCatalog(ServiceManager services, Outages outages, PersistentStore store) {
 
     record Name(String namespaceId, String application) {}
 
@@ -41,6 +43,7 @@ record ApplicationCatalog(ServiceManager services, Outages outages) {
      * @param serving the providers that take traffic for all that they provide
      * @param unhealthy the processes that provide an instance which is enabled and not healthy
      * @param service null unless it consists of one service that has its name
+     * @param addresses the first that a search by address has found; null for another search
      */
     record Row(
             String namespaceId,
@@ -51,7 +54,8 @@ record ApplicationCatalog(ServiceManager services, Outages outages) {
             int providers,
             int serving,
             int unhealthy,
-            @Nullable ServiceRow service) {}
+            @Nullable ServiceRow service,
+            @Nullable List<String> addresses) {}
 
     /** The two kinds are counted apart, because Dubbo and Spring Cloud can choose different addresses of one machine. */
     private record Providers(List<Instance> ofInterfaces, List<Instance> ofApplication) {
@@ -63,11 +67,13 @@ record ApplicationCatalog(ServiceManager services, Outages outages) {
         }
     }
 
+    private static final int ADDRESSES_MAX = 3;
+
     private static final Comparator<Name> ORDER =
             Comparator.comparing(Name::namespaceId).thenComparing(Name::application);
 
-    /** An IP address, or its beginning. Only such a search looks at instances. */
-    private static final Pattern ADDRESS = Pattern.compile("\\d+\\.\\d[\\d.:]*|\\[?\\p{XDigit}*:\\p{XDigit}*:.*");
+    /** An IP address, its beginning, or a network. Only such a search looks at instances. */
+    private static final Pattern ADDRESS = Pattern.compile("\\d+\\.\\d[\\d.:*/]*|\\[?\\p{XDigit}*:\\p{XDigit}*:.*");
 
     /** Returns the applications that the instances of an interface name; none for another service. */
     static Set<String> ofInterface(ServiceView view) {
@@ -85,32 +91,69 @@ record ApplicationCatalog(ServiceManager services, Outages outages) {
         return named.isEmpty() ? Set.of(service.name()) : named;
     }
 
-    /** Returns whether a search finds a service by these fields, together with the name of one of its applications. */
-    boolean matches(SearchTerms search, ServiceKey service, String group, String namespace) {
-        return search.terms().isEmpty()
-                || of(service).stream().anyMatch(name -> search.match(service.name(), name, group, namespace));
+    /** Returns whether a search finds a service by its name, together with that of one of its applications. */
+    boolean isNamed(SearchTerms search, ServiceKey service) {
+        return of(service).stream()
+                .anyMatch(name -> search.match(search.nameOf(service.group(), service.name()), name));
     }
 
-    /** Returns the test for services that a search finds by the address of an instance. */
-    Predicate<ServiceKey> runningAt(SearchTerms search) {
-        String term = search.terms().stream()
-                .filter(ADDRESS.asMatchPredicate())
-                .findFirst()
-                .orElse(null);
+    /** Returns the test for services that a search finds by a name, their place, or the address of an instance. */
+    Predicate<ServiceKey> foundBy(SearchTerms search) {
+        return search.terms().isEmpty()
+                ? any -> true
+                : runningAt(search).or(key -> of(key).stream().anyMatch(name -> matches(search, key, name)));
+    }
+
+    private boolean matches(SearchTerms search, ServiceKey key, String application) {
+        Namespace created = store.state().namespaces().get(key.namespace());
+        return search.match(
+                search.nameOf(key.group(), key.name()),
+                application,
+                key.group(),
+                key.namespace(),
+                created == null ? "" : created.name());
+    }
+
+    private Predicate<ServiceKey> runningAt(SearchTerms search) {
+        String term = addressIn(search);
         if (term == null) {
             return any -> false;
         }
         AddressSearch wanted = new AddressSearch(search);
         // The key of a host has no port, and does not show how an IPv6 address was spelled.
-        String part = Character.isDigit(term.charAt(0)) ? term.split(":", -1)[0] : "";
+        String part = Character.isDigit(term.charAt(0)) && !term.contains("/") ? term.split("[:*]", -1)[0] : "";
         Set<ServiceKey> near = services.hosts()
                 .mayList(services.hosts().keys().stream()
                         .filter(host -> host.contains(part) || host.contains(":"))
                         .toList());
-        return key -> near.contains(key)
-                && services.viewOrAbsent(key).instances().stream()
-                        .anyMatch(
-                                each -> wanted.match(each.ip(), each.port(), each.address(), key.name(), key.group()));
+        return key -> near.contains(key) && addresses(wanted, key).findAny().isPresent();
+    }
+
+    private static @Nullable String addressIn(SearchTerms search) {
+        return search.terms().stream()
+                .filter(ADDRESS.asMatchPredicate())
+                .findFirst()
+                .orElse(null);
+    }
+
+    private Stream<String> addresses(AddressSearch wanted, ServiceKey key) {
+        return services.viewOrAbsent(key).instances().stream()
+                .filter(each -> wanted.match(each.ip(), each.port(), each.address(), key.name(), key.group()))
+                .map(Instance::address);
+    }
+
+    /** Returns the first addresses by which a search finds these services; null unless it asks for an address. */
+    @Nullable
+    List<String> addresses(SearchTerms search, List<ServiceKey> keys) {
+        if (addressIn(search) == null) {
+            return null;
+        }
+        AddressSearch wanted = new AddressSearch(search);
+        return keys.stream()
+                .flatMap(key -> addresses(wanted, key))
+                .distinct()
+                .limit(ADDRESSES_MAX)
+                .toList();
     }
 
     /** Returns the services of each application that a search finds by its name or by one of its services. */
@@ -123,12 +166,11 @@ record ApplicationCatalog(ServiceManager services, Outages outages) {
         groups.entrySet()
                 .removeIf(group -> group.getValue().stream()
                         .noneMatch(key -> there.test(key)
-                                || search.match(
-                                        key.name(), group.getKey().application(), key.group(), key.namespace())));
+                                || matches(search, key, group.getKey().application())));
         return groups;
     }
 
-    Row row(Name name, List<ServiceKey> keys) {
+    Row row(Name name, List<ServiceKey> keys, SearchTerms search) {
         List<ServiceRow> provided = keys.stream()
                 .filter(key -> !Dubbo.isConsumerRecord(key))
                 .map(key -> ServiceRow.of(services.viewOrAbsent(key), outages))
@@ -159,7 +201,8 @@ record ApplicationCatalog(ServiceManager services, Outages outages) {
                 providing,
                 providing - providers.count(each -> !ServiceView.takesTraffic(each)),
                 providers.count(each -> each.enabled() && !each.healthy()),
-                alone ? ServiceRow.of(services.viewOrAbsent(keys.get(0)), outages) : null);
+                alone ? ServiceRow.of(services.viewOrAbsent(keys.get(0)), outages) : null,
+                addresses(search, keys));
     }
 
     private List<Instance> instances(String application, Stream<ServiceKey> keys) {

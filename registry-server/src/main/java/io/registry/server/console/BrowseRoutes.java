@@ -148,7 +148,8 @@ final class BrowseRoutes {
             Core core, InstanceRows instances, Consumers consumers, AccessPolicy policy, ConsoleFeature.DnsNames dns) {
         this.services = core.local().services();
         this.outages = core.outages();
-        this.applications = new ApplicationCatalog(services, outages);
+        this.applications =
+                new ApplicationCatalog(services, outages, core.local().store());
         this.store = core.local().store();
         this.instances = instances;
         this.consumers = consumers;
@@ -186,9 +187,7 @@ final class BrowseRoutes {
         Function<ServiceKey, ServiceRow> row =
                 key -> ServiceRow.of(services.viewOrAbsent(key), outages).withAvoided(instances.avoided(key));
         List<ServiceKey> found = listed(namespace, call.caller())
-                .filter(applications
-                        .runningAt(listing.search())
-                        .or(key -> applications.matches(listing.search(), key, key.group(), key.namespace())))
+                .filter(applications.foundBy(listing.search()))
                 .filter(key -> application == null || applications.of(key).contains(application))
                 // The list of services always asks for these, so spare it counting all instances.
                 .filter(key ->
@@ -196,10 +195,11 @@ final class BrowseRoutes {
                 .filter(key -> state == null || row.apply(key).state() == state)
                 .toList();
         // In the index's own order, only the services on the page need their instances counted.
-        return RecordJson.success(
-                listing.sort().isEmpty()
-                        ? listing.page(found.stream(), found.size()).map(row)
-                        : listing.page(found.stream().map(row).toList(), order, found.size()));
+        Page<ServiceRow> page = listing.sort().isEmpty()
+                ? listing.page(found.stream(), found.size()).map(row)
+                : listing.page(found.stream().map(row).toList(), order, found.size());
+        return RecordJson.success(page.map(each -> each.withAddresses(
+                applications.addresses(listing.search(), List.of(each.service().key())))));
     }
 
     private Operation applicationsOperation() {
@@ -220,7 +220,7 @@ final class BrowseRoutes {
         }
         var groups = applications.group(listed(namespace, call.caller()), listing.search());
         return RecordJson.success(new Grouped(listing.page(groups.entrySet().stream(), groups.size())
-                .map(group -> applications.row(group.getKey(), group.getValue()))));
+                .map(group -> applications.row(group.getKey(), group.getValue(), listing.search()))));
     }
 
     /** Returns the services that a caller may see in order, with those that are down and have expired. */
@@ -409,7 +409,7 @@ final class BrowseRoutes {
         SearchTerms search = call.params().get(SEARCH);
         Principal caller = call.caller();
         boolean seesAll = policy.mayInspect(caller, Resource.EVERYTHING);
-        Collection<String> addresses = seesAll ? addresses(search) : List.of();
+        Collection<String> addresses = addresses(search, caller);
         // The whole address of an instance asks for no name, so it needs no look at all of those.
         String term = String.join(" ", search.terms());
         if (IpAddresses.literal(term) != null && addresses.stream().anyMatch(Spellings.of(term))) {
@@ -417,7 +417,7 @@ final class BrowseRoutes {
             return RecordJson.success(found, List.of());
         }
         List<ServiceKey> matching = listed(null, caller)
-                .filter(key -> applications.matches(search, key, "", ""))
+                .filter(key -> applications.isNamed(search, key))
                 .toList();
         // Shortest first, so that an exact match is never crowded out.
         List<ServiceName> named = matching.stream()
@@ -442,7 +442,7 @@ final class BrowseRoutes {
                         .toList()
                 : List.of();
         List<ConfigKey> entries = store.state().configuration().keySet().stream()
-                .filter(key -> search.match(key.dataId()))
+                .filter(key -> search.match(search.nameOf(key.group(), key.dataId())))
                 .filter(policy.readableEntries(caller))
                 .toList();
         Hits hits = new Hits(
@@ -468,8 +468,8 @@ final class BrowseRoutes {
                 .toList();
     }
 
-    private Collection<String> addresses(SearchTerms search) {
-        return Hosts.find(services, any -> true, search, "", HITS_MAX).hosts().stream()
+    private Collection<String> addresses(SearchTerms search, Principal caller) {
+        return Hosts.find(services, policy.readableServices(caller), search, "", HITS_MAX).hosts().stream()
                 .map(Hosts.Row::ip)
                 .toList();
     }

@@ -98,6 +98,7 @@ final class ExplainRoutes {
      * are the services of that name in other namespaces or groups: those with instances, and those that it subscribes to.
      *
      * @param lastServing whether the address serves, and no other does; null without an address
+     * @param similarConsumers if the consumer has no subscription, the subscribers whose name contains its name
      */
     private record Explanation(
             boolean shown,
@@ -107,13 +108,15 @@ final class ExplainRoutes {
             Consumers.@Nullable Row subscription,
             @Nullable Boolean lastServing,
             @Nullable List<ServiceName> registeredElsewhere,
-            @Nullable List<ServiceName> subscribedElsewhere) {}
+            @Nullable List<ServiceName> subscribedElsewhere,
+            @Nullable List<String> similarConsumers) {}
 
     private record Finding(
             Reason reason, String text, InstanceRows.@Nullable Row instance, Subscription subscription) {}
 
     /** {@code row} is null without a consumer, or if that has no subscription. */
-    private record Subscription(Consumers.@Nullable Row row, Selection selection, List<String> unreachable) {}
+    private record Subscription(
+            Consumers.@Nullable Row row, Selection selection, List<String> unreachable, List<String> similar) {}
 
     private static final int ELSEWHERE_MAX = 8;
     private static final int SICK_MAX = 5;
@@ -179,16 +182,20 @@ final class ExplainRoutes {
             @Nullable List<ServiceName> registered,
             @Nullable List<ServiceName> subscribed) {
         String name = found.reason().name().toLowerCase(Locale.ROOT).replace('_', '-');
+        List<String> similar = found.subscription().similar();
         return RecordJson.success(
                 new Explanation(
                         shown,
                         name,
-                        text,
+                        similar.isEmpty()
+                                ? text
+                                : text + " Subscribers with a similar name: " + String.join(", ", similar) + ".",
                         found.instance(),
                         found.subscription().row(),
                         lastServing,
                         registered,
-                        subscribed),
+                        subscribed,
+                        similar.isEmpty() ? null : similar),
                 found.subscription().unreachable());
     }
 
@@ -257,7 +264,7 @@ final class ExplainRoutes {
         Selection asked =
                 Selection.of(params.get(CLUSTERS), Viewer.of(params.get(ZONE), consumer == null ? "" : consumer));
         if (consumer == null) {
-            return new Subscription(null, asked, List.of());
+            return new Subscription(null, asked, List.of(), List.of());
         }
         Consumers.Merged found = consumers.find(Consumers.Query.of(
                 consumer, ServiceName.of(service), address, ListQuery.FIRST, policy.readable(call.caller())));
@@ -266,7 +273,31 @@ final class ExplainRoutes {
                 .min(Comparator.comparing((Consumers.Row row) -> row.behindSeconds() == null)
                         .thenComparing(row -> Boolean.FALSE.equals(row.holds())))
                 .orElse(null);
-        return new Subscription(chosen, chosen == null ? asked : chosen.selection(), found.unreachable());
+        return chosen == null
+                ? new Subscription(null, asked, found.unreachable(), similar(call, service, consumer))
+                : new Subscription(chosen, chosen.selection(), found.unreachable(), List.of());
+    }
+
+    /** Returns the names of the service's subscribers that contain the given one. */
+    private List<String> similar(HttpCall call, ServiceKey service, String consumer) {
+        Consumers.Query query = new Consumers.Query(
+                null,
+                ServiceName.of(service),
+                consumer,
+                null,
+                null,
+                false,
+                false,
+                ListQuery.FIRST,
+                policy.readable(call.caller()),
+                null,
+                true);
+        return consumers.find(query).found().consumers().pageItems().stream()
+                .map(Consumers.Row::shownName)
+                .distinct()
+                .sorted()
+                .limit(ELSEWHERE_MAX)
+                .toList();
     }
 
     private Finding find(HttpCall call, ServiceKey service, Consumers.Address address) {

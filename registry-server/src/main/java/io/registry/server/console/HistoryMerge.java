@@ -100,8 +100,9 @@ final class HistoryMerge {
                         .thenComparing(each -> each.address() == null)
                         .thenComparing(HistoryMerge::isExpiry)
                         .thenComparingLong(Event::atMillis));
+        boolean byOperator = copies.values().stream().anyMatch(each -> MemberHistory.BY_OPERATOR.equals(each.detail()));
         return new Row(
-                best,
+                byOperator ? best.byOperator() : best,
                 List.copyOf(copies.keySet()),
                 MemberHistory.isGenerated(best) ? true : null,
                 best.kind().equals("refused") ? DenialKind.of(String.valueOf(best.cause())) : null);

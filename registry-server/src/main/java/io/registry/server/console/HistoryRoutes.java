@@ -52,7 +52,7 @@ final class HistoryRoutes {
     private static final Map<String, Comparator<RewindRow>> COLUMNS = Map.of("address", BY_ADDRESS);
 
     private static final ParamGroup<ListQuery> LISTING = ListQuery.params(COLUMNS);
-    private static final Param<String> IP = Param.text("ip", "Only entries about this address.");
+    private static final Param<String> IP = Param.text("ip", "Only entries about this address or network.");
     private static final Param.Given<Integer> PORT =
             Param.integer("port", "Only entries about this port; 0 means any.").orElse(0);
     private static final Param<String> DETAIL = Param.text("detail", "Only entries with exactly this detail.");

@@ -16,9 +16,9 @@ import io.registry.server.core.service.Drains;
 import io.registry.server.core.service.ServiceManager;
 import io.registry.server.diagnostics.RecentChanges;
 import io.registry.server.http.AddressSearch;
+import io.registry.server.http.AuditFilter;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.SearchTerms;
-import io.registry.server.net.ip.Spellings;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -27,6 +27,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -52,6 +53,18 @@ final class MemberHistory {
 
     private static final Pattern AREA_IN_DETAIL = Pattern.compile("id=(network|zone):.* \\1=(.+)");
 
+    private static final Pattern NAMESPACES_IN_DETAIL = Pattern.compile(" namespaces=(\\S+)");
+
+    /** What a call's detail says besides its parameters. A parameter that looks like the end is quoted. */
+    private static final Pattern BESIDES_PARAMETERS =
+            Pattern.compile("^outcome unknown: \\w+ |(?<= )" + AuditFilter.CHANGE + "=\\w+$");
+
+    /** The detail of an instance that an operator has removed. */
+    static final String BY_OPERATOR = AuditFilter.CHANGE + "=remove";
+
+    private static final Set<String> REMOVALS =
+            Set.of("DELETE /v3/admin/ns/instance", "DELETE /v3/console/ns/instance");
+
     /** The calls of Dubbo's clients. The console and the command line use others, so their changes stay in sight. */
     private static final Set<String> CLIENT_WRITES =
             Set.of("ConfigPublishRequest", "ConfigRemoveRequest", "POST /v1/cs/configs");
@@ -72,7 +85,27 @@ final class MemberHistory {
             @Nullable String cause,
             @Nullable String detail,
             @Nullable Long count,
-            @Nullable String resource) {}
+            @Nullable String resource) {
+
+        Event byOperator() {
+            return new Event(
+                    number,
+                    atMillis,
+                    kind,
+                    service,
+                    ip,
+                    port,
+                    clusterName,
+                    clientId,
+                    protocol,
+                    address,
+                    user,
+                    cause,
+                    BY_OPERATOR,
+                    count,
+                    resource);
+        }
+    }
 
     /**
      * Selects entries; null and port 0 select all.
@@ -197,8 +230,15 @@ final class MemberHistory {
         final Predicate<Event> permitted;
         final Predicate<String> isSought;
         final AddressSearch search;
-        final long known;
         final Map<String, String> words = new HashMap<>();
+        final Map<Drain, Boolean> coverScope = new HashMap<>();
+
+        /** The operators' calls that remove an instance, and the found departures that may be due to one, by place. */
+        final Map<List<Object>, AuditEntry> removals = new HashMap<>();
+
+        final Map<List<Object>, AuditEntry> departures = new HashMap<>();
+
+        long known;
 
         @Nullable
         List<Instance> there;
@@ -211,7 +251,7 @@ final class MemberHistory {
             this.filter = filter;
             this.permitted = filter.permitted();
             this.known = known;
-            isSought = filter.ip() == null ? any -> true : Spellings.of(filter.ip());
+            isSought = filter.ip() == null ? any -> true : AddressSearch.hostsOf(filter.ip());
             search = new AddressSearch(filter.search());
         }
 
@@ -220,11 +260,34 @@ final class MemberHistory {
             newest = Math.max(newest, entry.number());
             reachedMillis = entry.atMillis();
             reachedKnown = entry.number() <= known;
+            if (!reachedKnown && entry.kind() == AuditEntry.Kind.OPERATED && REMOVALS.contains(entry.cause())) {
+                attribute(entry);
+            }
             if (!reachedKnown && selects(entry)) {
                 add(entry);
             }
             // One more than the limit shows whether there is a next page.
             return !reachedKnown && found.size() <= filter.limit();
+        }
+
+        /** An operator's call and the departure that it causes are recorded in either order. */
+        private void attribute(AuditEntry call) {
+            removals.put(placeOf(call), call);
+            AuditEntry later = departures.remove(placeOf(call));
+            if (later != null) {
+                found.replaceAll(each -> each.number() == later.number() ? eventOf(later) : each);
+            }
+            // The cached entries may have the departure without its call.
+            known = -1;
+        }
+
+        private static boolean mayBeRemoved(AuditEntry entry) {
+            return entry.kind() == AuditEntry.Kind.GONE
+                    && RecentChanges.mayBeDueToCall(RecentChanges.removalCause(entry.removal()));
+        }
+
+        private static List<Object> placeOf(AuditEntry entry) {
+            return List.of(entry.namespace(), entry.group(), entry.service(), entry.ip(), entry.port());
         }
 
         void fold(int count) {
@@ -236,7 +299,6 @@ final class MemberHistory {
                     && entry.atMillis() >= filter.fromMillis()
                     && entry.atMillis() < filter.toMillis()
                     && isInScope(entry)
-                    && (filter.name() == null || filter.name().equals(entry.service()))
                     && (isSought.test(entry.ip()) || drainsSought(entry))
                     && (filter.port() == 0 || entry.spansPorts() || filter.port() == entry.port())
                     && (filter.kind() == null
@@ -245,45 +307,68 @@ final class MemberHistory {
         }
 
         private boolean isInScope(AuditEntry entry) {
-            ServiceName service = filter.service();
-            if (service == null) {
-                return filter.namespace() == null || isIn(filter.namespace(), entry);
+            String namespace = filter.namespace();
+            boolean ofService = filter.service() != null || filter.name() != null;
+            if (isDrain(entry) && (ofService || namespace != null)) {
+                Matcher recorded = NAMESPACES_IN_DETAIL.matcher(entry.detail());
+                // A drain names no service, so go by the present addresses.
+                return (!ofService
+                                && recorded.find()
+                                && List.of(recorded.group(1).split(",")).contains(namespace))
+                        || coverScope.computeIfAbsent(drainOf(entry), this::coversScope);
             }
-            if (entry.kind() == AuditEntry.Kind.DRAINED || entry.kind() == AuditEntry.Kind.DRAIN_ENDED) {
-                // A drain names no service, so go by the service's present addresses.
-                Drains area = areaOf(entry);
-                return services.viewOrAbsent(service.key()).instances().stream()
-                        .anyMatch(
-                                area == null
-                                        ? new Consumers.Address(entry.ip(), entry.port()).matcher()
-                                        : area::covers);
-            }
-            return service.equals(serviceOf(entry));
+            return (filter.name() == null || filter.name().equals(entry.service()))
+                    && (filter.service() == null
+                            ? namespace == null || isIn(namespace, entry)
+                            : filter.service().equals(serviceOf(entry)));
         }
 
-        /** Whether this is the drain of a network or zone that the address is in now. */
+        private boolean coversScope(Drain drain) {
+            Drains drains = new Drains(List.of(drain), services.zones());
+            ServiceName service = filter.service();
+            return service != null
+                    ? services.viewOrAbsent(service.key()).instances().stream().anyMatch(drains::covers)
+                    : drains.coveredIn(services)
+                            .anyMatch(key -> (filter.namespace() == null
+                                            || filter.namespace().equals(key.namespace()))
+                                    && (filter.name() == null || filter.name().equals(key.name())));
+        }
+
+        /** Whether this is the drain of the sought network, or of a network or zone that the address is in now. */
         private boolean drainsSought(AuditEntry entry) {
-            Drains area = areaOf(entry);
             String ip = filter.ip();
-            if (area == null || ip == null) {
+            if (ip == null || !isDrain(entry) || !entry.ip().isEmpty()) {
                 return false;
+            }
+            Drain drain = drainOf(entry);
+            if (ip.contains("/")) {
+                // Of two networks that overlap, one has the first address of the other.
+                return !drain.network().isEmpty()
+                        && (isSought.test(drain.network().split("/", 2)[0])
+                                || AddressSearch.hostsOf(drain.network()).test(ip.split("/", 2)[0]));
             }
             if (there == null) {
                 Predicate<Instance> at = new Consumers.Address(ip, filter.port()).matcher();
                 there = services.instancesAt(ip).stream().filter(at).toList();
             }
-            return !area.concerning(ip, there).isEmpty();
+            return !new Drains(List.of(drain), services.zones())
+                    .concerning(ip, there)
+                    .isEmpty();
         }
 
-        private @Nullable Drains areaOf(AuditEntry entry) {
-            Matcher area = entry.spansPorts() ? AREA_IN_DETAIL.matcher(entry.detail()) : null;
-            if (area == null || !area.matches()) {
-                return null;
+        private static boolean isDrain(AuditEntry entry) {
+            return entry.kind() == AuditEntry.Kind.DRAINED || entry.kind() == AuditEntry.Kind.DRAIN_ENDED;
+        }
+
+        private static Drain drainOf(AuditEntry entry) {
+            Matcher area = AREA_IN_DETAIL.matcher(entry.detail());
+            if (!area.matches()) {
+                int port = entry.spansPorts() ? Drain.Address.ALL_PORTS : entry.port();
+                return new Drain("past", List.of(new Drain.Address(entry.ip(), port)), InstanceOverride.NEVER);
             }
             boolean zone = area.group(1).equals("zone");
-            Drain drain = new Drain(
+            return new Drain(
                     "past", List.of(), InstanceOverride.NEVER, zone ? "" : area.group(2), zone ? area.group(2) : "");
-            return new Drains(List.of(drain), services.zones());
         }
 
         /** Returns the words of the search that stand for something in an entry. */
@@ -321,55 +406,77 @@ final class MemberHistory {
             return entryOf(entry.kind().externalName(), entry.detail()) != null;
         }
 
+        private static String publicDetail(AuditEntry entry) {
+            return entry.kind() == AuditEntry.Kind.OPERATED
+                    ? BESIDES_PARAMETERS
+                            .matcher(entry.detail())
+                            .results()
+                            .map(MatchResult::group)
+                            .collect(Collectors.joining())
+                    : NAMESPACES_IN_DETAIL.matcher(entry.detail()).replaceFirst("");
+        }
+
         /** Searches only what the caller may see, so that a search cannot reveal the rest. */
         private void add(AuditEntry entry) {
-            boolean gone = entry.kind() == AuditEntry.Kind.GONE;
-            String cause = gone ? RecentChanges.removalCause(entry.removal()) : entry.cause();
-            // Whoever may read an entry sees its writers in its versions too.
-            boolean named = filter.audit() || changesEntry(entry);
-            String address = named ? entry.address() : "";
-            String user = named ? entry.user() : "";
-            String detail = gone || (!named && entry.kind() == AuditEntry.Kind.OPERATED) ? "" : entry.detail();
+            Event event = eventOf(entry);
+            String cause = Objects.requireNonNullElse(event.cause(), "");
+            String detail = Objects.requireNonNullElse(event.detail(), "");
             if ((filter.detail() == null || filter.detail().equals(detail))
                     && search.match(
                             entry.ip(),
                             entry.port(),
-                            entry.service(),
+                            filter.search().nameOf(entry.group(), entry.service()),
                             entry.group().equals(ServiceKey.DEFAULT_GROUP) ? "" : entry.group(),
                             wordsFor(entry.kind(), cause, detail),
                             entry.ip() + ":" + entry.port(),
                             entry.client(),
                             cause,
-                            address,
-                            user,
+                            Objects.requireNonNullElse(event.address(), ""),
+                            Objects.requireNonNullElse(event.user(), ""),
                             detail,
-                            entry.resource())) {
-                Event event = new Event(
-                        entry.number(),
-                        entry.atMillis(),
-                        entry.kind().externalName(),
-                        serviceOf(entry),
-                        present(entry.ip()),
-                        entry.port() == 0 ? null : entry.port(),
-                        present(entry.cluster()),
-                        present(clientOf(entry)),
-                        present(entry.protocol()),
-                        present(address),
-                        present(user),
-                        present(cause),
-                        present(detail),
-                        entry.count() == 0 ? null : entry.count(),
-                        present(entry.resource()));
-                if (!permitted.test(event)) {
-                    return;
-                }
+                            entry.resource())
+                    && permitted.test(event)) {
                 if (filter.fold() && isGenerated(event)) {
                     fold(1);
                 } else {
                     found.add(event);
                     folded.add(0);
                 }
+                if (mayBeRemoved(entry)) {
+                    departures.put(placeOf(entry), entry);
+                    // Its call may be among the cached entries.
+                    known = -1;
+                }
             }
+        }
+
+        private Event eventOf(AuditEntry entry) {
+            boolean gone = entry.kind() == AuditEntry.Kind.GONE;
+            // Whoever may read an entry sees its writers in its versions too.
+            boolean named = filter.audit() || changesEntry(entry);
+            AuditEntry call = mayBeRemoved(entry) ? removals.get(placeOf(entry)) : null;
+            AuditEntry caller = entry;
+            String detail = gone ? "" : named ? entry.detail() : publicDetail(entry);
+            if (call != null && Math.abs(call.atMillis() - entry.atMillis()) <= RecentChanges.CALL_MILLIS) {
+                caller = call;
+                detail = BY_OPERATOR;
+            }
+            return new Event(
+                    entry.number(),
+                    entry.atMillis(),
+                    entry.kind().externalName(),
+                    serviceOf(entry),
+                    present(entry.ip()),
+                    entry.port() == 0 ? null : entry.port(),
+                    present(entry.cluster()),
+                    present(clientOf(entry)),
+                    present(entry.protocol()),
+                    named ? present(caller.address()) : null,
+                    named ? present(caller.user()) : null,
+                    present(gone ? RecentChanges.removalCause(entry.removal()) : entry.cause()),
+                    present(detail),
+                    entry.count() == 0 ? null : entry.count(),
+                    present(entry.resource()));
         }
     }
 

@@ -7,6 +7,7 @@ import io.registry.server.core.model.naming.ServiceMetadata;
 import io.registry.server.core.outage.Outage;
 import io.registry.server.core.outage.Outages;
 import io.registry.server.core.service.ServiceView;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param application null unless it is a Dubbo interface whose instances all name the same one
  * @param avoided those of the serving instances that consumers avoid; null if there are none, and outside the catalog
  * @param retained those of the serving instances that are lost, and kept by mass-loss protection; null if there are none
+ * @param addresses the first that a search by address has found; null for another search
  */
 record ServiceRow(
         ServiceName service,
@@ -36,7 +38,8 @@ record ServiceRow(
         @Nullable Down outage,
         @Nullable String application,
         @Nullable Integer avoided,
-        @Nullable Integer retained) {
+        @Nullable Integer retained,
+        @Nullable List<String> addresses) {
 
     record Down(long sinceMillis, int subscriptions) {}
 
@@ -81,7 +84,8 @@ record ServiceRow(
                 outage == null ? null : new Down(outage.sinceMillis(), outage.subscriptions()),
                 applications.size() == 1 ? applications.iterator().next() : null,
                 null,
-                retained == 0 ? null : retained);
+                retained == 0 ? null : retained,
+                null);
     }
 
     State state() {
@@ -95,6 +99,19 @@ record ServiceRow(
     }
 
     ServiceRow withoutMetadata() {
+        return with(null, avoided, addresses);
+    }
+
+    ServiceRow withAvoided(int count) {
+        return count == 0 ? this : with(metadata, count, addresses);
+    }
+
+    ServiceRow withAddresses(@Nullable List<String> found) {
+        return found == null ? this : with(metadata, avoided, found);
+    }
+
+    private ServiceRow with(
+            @Nullable Map<String, String> pairs, @Nullable Integer count, @Nullable List<String> found) {
         return new ServiceRow(
                 service,
                 ephemeral,
@@ -103,28 +120,11 @@ record ServiceRow(
                 unhealthy,
                 disabled,
                 mirrored,
-                null,
+                pairs,
                 outage,
                 application,
-                avoided,
-                retained);
-    }
-
-    ServiceRow withAvoided(int count) {
-        return count == 0
-                ? this
-                : new ServiceRow(
-                        service,
-                        ephemeral,
-                        instances,
-                        serving,
-                        unhealthy,
-                        disabled,
-                        mirrored,
-                        metadata,
-                        outage,
-                        application,
-                        count,
-                        retained);
+                count,
+                retained,
+                found);
     }
 }

@@ -27,7 +27,7 @@ public final class RecentChanges implements Consumer<RegistryEvent> {
     private static final int STEPS = 90;
 
     /** An operator's call and the removal that it caused are reported at most this far apart, in either order. */
-    private static final long CALL_MILLIS = 3_000;
+    public static final long CALL_MILLIS = 3_000;
 
     private static final int CALLS_MAX = 32;
 
@@ -97,6 +97,11 @@ public final class RecentChanges implements Consumer<RegistryEvent> {
         return cause.equals("published") ? "withdrawn" : cause;
     }
 
+    /** Returns whether a removal with this cause was asked for, by its client or by an operator. */
+    public static boolean mayBeDueToCall(String cause) {
+        return cause.equals("withdrawn") || cause.equals("deregistered");
+    }
+
     /** Stores the call before it looks for the removal, as {@link #record} does the reverse, so one finds the other. */
     private void attribute(RegistryEvent.Operated call) {
         long now = wallMillis.getAsLong();
@@ -113,7 +118,7 @@ public final class RecentChanges implements Consumer<RegistryEvent> {
                 && each.service().equals(call.service())
                 && each.instance().ip().equals(call.ip())
                 && each.instance().port() == call.port()
-                && (each.cause().equals("withdrawn") || each.cause().equals("deregistered"))) {
+                && mayBeDueToCall(each.cause())) {
             departures.compareAndSet(
                     slot,
                     each,

@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AuditFilter implements CallListener {
 
+    /** A {@linkplain HttpCall#note note} of what a call does, if its method and path do not tell. It ends the detail. */
+    public static final String CHANGE = "change";
+
     private static final Set<String> CHANGES = Set.of("POST", "PUT", "PATCH", "DELETE");
 
     /** The recorded parameters, in order. */
@@ -104,10 +107,14 @@ public final class AuditFilter implements CallListener {
     @Override
     public void answered(Access access, HttpCall call, Response response) {
         if (response.status() == 403 && access.audit() == Audit.LOGIN) {
-            policy.deny(login(call), Principal.ANONYMOUS, "login failed");
+            // People sometimes type their password as the name, so only a user that exists is named.
+            String name = call.params().raw("username");
+            Principal claimed =
+                    name == null || policy.accounts().user(name) == null ? Principal.ANONYMOUS : Principal.user(name);
+            policy.deny(login(call), claimed, "login failed");
         }
         if (response.status() < 400 && isOperatorAction(access, call) && access.audit() != Audit.BY_HANDLER) {
-            record.accept(operated(access, call, detail(call.params())));
+            record.accept(operated(access, call, detail(call)));
         }
     }
 
@@ -117,7 +124,7 @@ public final class AuditFilter implements CallListener {
             policy.denyIfLimited(login(call), code);
         }
         if (isOperatorAction(access, call)) {
-            WriteOutcomes.failed(code, detail(call.params()), detail -> record.accept(operated(access, call, detail)));
+            WriteOutcomes.failed(code, detail(call), detail -> record.accept(operated(access, call, detail)));
         }
     }
 
@@ -157,12 +164,17 @@ public final class AuditFilter implements CallListener {
         }
     }
 
-    private static String detail(Params params) {
+    private static String detail(HttpCall call) {
         List<String> parts = new ArrayList<>();
         for (String name : RECORDED) {
-            add(parts, name, params.text(name));
+            add(
+                    parts,
+                    name,
+                    call.notes().containsKey(name)
+                            ? call.notes().get(name)
+                            : call.params().text(name));
         }
-        String checker = params.text("healthChecker");
+        String checker = call.params().text("healthChecker");
         try {
             Map<String, @Nullable Object> check = checker == null ? null : JsonText.object("healthChecker", checker);
             if (check != null) {
@@ -174,6 +186,8 @@ public final class AuditFilter implements CallListener {
         } catch (RegistryException malformed) {
             add(parts, "checkType", "malformed");
         }
+        // The history shows this to users who may not see the parameters, so no caller may supply it.
+        add(parts, CHANGE, call.notes().get(CHANGE));
         return String.join(" ", parts);
     }
 

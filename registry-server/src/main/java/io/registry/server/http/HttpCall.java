@@ -7,7 +7,9 @@ import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.event.Origin;
 import io.registry.server.net.ip.CallerAddress;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -38,6 +40,7 @@ public final class HttpCall {
     private final byte[] body;
     private final @Nullable Route route;
     private boolean jsonRead;
+    private Map<String, String> notes = Map.of();
     private @Nullable CompletionStage<Response> laterResponse;
 
     @FunctionalInterface
@@ -167,6 +170,16 @@ public final class HttpCall {
     /** Returns the caller as the audit log records it. */
     public Origin origin() {
         return Origin.of(Origin.Protocol.HTTP, address()).as(caller.isKnown() ? caller.label() : null);
+    }
+
+    /** Gives the audit log a value that the parameters lack. {@link AuditFilter} must list its name. */
+    public void note(String name, String value) {
+        notes = new HashMap<>(notes);
+        notes.put(name, value);
+    }
+
+    Map<String, String> notes() {
+        return notes;
     }
 
     /** Returns the decoded segment of the path that the route names like this parameter. */

@@ -73,7 +73,7 @@ class ConsoleClientsIT {
             await(tab, "127.0.0.14", "Heartbeat timed out");
 
             search(tab, "127.0.0.13").click("What happened").sees("Newest first");
-            tab.seesRow("Deregister instance", service).seesRow("Deregister instance", "nacos");
+            tab.seesRow("Remove instance", service).seesRow("Remove instance", "nacos");
         }
     }
 

@@ -1,5 +1,6 @@
 package io.registry.server.console;
 
+import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.cli.Shell;
@@ -99,6 +100,38 @@ class ClusterScreenIT extends BrowserSuite {
                     .sees("），位于 " + backingUp.address())
                     .sees(expiringFirst.address() + " 最先到期；" + bare.address() + " 的到期时间未知"));
             tab.checkLayout("cluster-backups", 320);
+            assertThat(tab.page().locator("main")).not().containsText("Instances");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aMemberThatIsDownComesWithAdviceAndARemovedOneSaysWhy() throws IOException {
+        try (TestCluster cluster = TestCluster.start(3, "--registry.access.mode=required")) {
+            cluster.nodes().forEach(AdminApi::of);
+            TestServer staying = cluster.nodes().get(0);
+            TestServer leaving = cluster.nodes().get(1);
+            try (Tab tab = chromium.open(staying, "en", "cluster")) {
+                tab.logIn("nacos", Administrator.PASSWORD).seesRow(leaving.address(), "Up");
+                leaving.stop();
+                tab.sees("What to do: Start it again.").checkInBothLanguages("member-down", "建议：");
+                leaving.restart();
+                tab.seesRow(leaving.address(), "Up");
+
+                try (Tab own = chromium.open(leaving, "en", "cluster")) {
+                    own.logIn("nacos", Administrator.PASSWORD).sees("this member");
+                    tab.row(leaving.address()).getByText("Remove").click();
+                    tab.confirm().sees("The member " + leaving.address() + " was removed");
+
+                    own.sees("no longer a member of its cluster").checkInBothLanguages("removed-member", "已不再是集群成员");
+                    own.go("services").sees("All services that you may see").sees("no longer a member of its cluster");
+                    assertThat(own.page().locator("body")).not().containsText("connection to the server is lost");
+                    own.page().reload();
+                    own.sees("no longer a member of its cluster");
+                }
+                tab.go("history?search=" + leaving.address()).seesRow("Remove member", leaving.address() + "Member");
+                tab.checkInBothLanguages("history-member", "删除节点");
+            }
         }
     }
 }

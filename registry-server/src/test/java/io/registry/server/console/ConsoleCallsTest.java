@@ -138,7 +138,7 @@ class ConsoleCallsTest implements NamingCallsContract {
         assertThat(limited.values(catalog, "serviceName")).containsExactly("cat-c");
         assertThat(limited.values("admin/ns/search?search=cat-", "serviceName")).containsExactly("cat-c");
         assertThat(limited.get("admin/ns/search?search=127.1.0.").path("addresses"))
-                .isEmpty();
+                .hasToString("[\"127.1.0.1\"]");
         assertThat(limited.get("admin/ns/search?search=shopper").path("users")).isEmpty();
         try (AdminApi.Lines all = here.watch(catalog);
                 AdminApi.Lines own = limited.watch(catalog)) {

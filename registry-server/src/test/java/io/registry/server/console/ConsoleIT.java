@@ -278,10 +278,10 @@ class ConsoleIT extends BrowserSuite {
         assertThat(tab.row("quick-app")).hasCount(0);
 
         tab.go("now").click("Search services").page().locator("dialog input").fill("127.0.0.7");
-        tab.click("What happened").sees("Newest first").seesRow("Deregistered", "nacos");
-        assertThat(tab.row("Deregistered").locator("time")).hasText(Pattern.compile("\\d\\d:\\d\\d:\\d\\d"));
-        tab.row("Deregistered").getByText("Just before").click();
-        tab.sees("127.0.0.7:80#true");
+        tab.click("What happened").sees("Newest first").seesRow("Removed by an operator", "nacos");
+        assertThat(tab.row("Removed by an operator").locator("time")).hasText(Pattern.compile("\\d\\d:\\d\\d:\\d\\d"));
+        tab.row("Removed by an operator").getByText("Just before").click();
+        tab.sees("127.0.0.7:80 (HTTP)");
     }
 
     @Test

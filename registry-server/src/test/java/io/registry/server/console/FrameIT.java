@@ -83,7 +83,9 @@ class FrameIT extends BrowserSuite {
         undo.fulfill(new Route.FulfillOptions()
                 .setResponse(undo.fetch())
                 .setBody("{\"code\":0,\"data\":true,\"unreachable\":[\"127.0.0.9:1\"]}"));
-        tab.sees("Undone: The namespace slow was renamed to").sees("No answer from 127.0.0.9:1").checkAccessibility("en-undone");
+        tab.sees("Undone: The namespace slow was renamed to")
+                .sees("No answer from 127.0.0.9:1")
+                .checkAccessibility("en-undone");
         api.await(NAMESPACE + "?namespaceId=slow", "namespaceShowName", "slow");
     }
 
@@ -143,7 +145,11 @@ class FrameIT extends BrowserSuite {
         api.exchange("DELETE", NAMESPACE + "?namespaceId=shared").expect(400);
         tab.click("Remove rule").confirm().sees("The default traffic rule of the namespace shared was removed.");
 
-        tab.click("Delete").confirm().sees("The namespace shared was deleted.").click("Undo").sees("Undone: The namespace shared was deleted.");
+        tab.click("Delete")
+                .confirm()
+                .sees("The namespace shared was deleted.")
+                .click("Undo")
+                .sees("Undone: The namespace shared was deleted.");
         tab.seesRow("shared", "second");
     }
 

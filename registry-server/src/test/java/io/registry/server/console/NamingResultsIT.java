@@ -7,6 +7,7 @@ import com.microsoft.playwright.Locator;
 import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Http;
 import io.registry.server.testkit.TestServer;
+import java.io.IOException;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
@@ -73,7 +74,9 @@ class NamingResultsIT extends BrowserSuite {
                     .click("Edit");
             field("Weight").fill("0.2");
             field("Value 1").fill("canary");
-            tab.confirm().sees("The instance 127.82.0.1:8080 of tuned was changed.").seesRow("127.82.0.1", "0.2");
+            tab.confirm()
+                    .sees("The instance 127.82.0.1:8080 of tuned was changed.")
+                    .seesRow("127.82.0.1", "0.2");
         }
         tab.go("history?serviceName=tuned").seesRow("Override ended", "Its instance stayed unregistered");
 
@@ -189,9 +192,7 @@ class NamingResultsIT extends BrowserSuite {
         api.call("PUT", "admin/ns/drain?zone=north");
 
         for (String filter : List.of("ip=127.86.0.1", "serviceName=zoned")) {
-            tab.go("history?" + filter)
-                    .seesRow("Network: 127.86.0.0/24", "Drained")
-                    .seesRow("Zone: north", "Drained");
+            tab.go("history?" + filter).seesRow("127.86.0.0/24", "Drained").seesRow("north", "Drained");
             assertThat(main()).not().containsText("127.86.1.0/24");
         }
     }
@@ -298,6 +299,182 @@ class NamingResultsIT extends BrowserSuite {
 
         Locator list = tab.page().locator(".scroll").first();
         assertThat(list.evaluate("list => list.scrollWidth - list.clientWidth")).isEqualTo(0);
+    }
+
+    @Test
+    void theHistoryHasTheWordsOfTheButtons() throws IOException {
+        api.register("worded", "127.91.0.1", "");
+        api.register("worded", "127.91.0.2", "");
+        String override = "admin/ns/override?serviceName=worded&scope=address&ip=127.91.0.1&port=80";
+        tab.go("service?serviceName=worded")
+                .row("127.91.0.1")
+                .getByText("Disable")
+                .click();
+        tab.confirm().sees("The instance 127.91.0.1:80 of worded was disabled.");
+        tab.page().locator(".toast").hover();
+        tab.checkInBothLanguages("confirmation", "worded 的实例 127.91.0.1:80 已下线。");
+        api.call("PUT", override + "&enabled=false&weight=2");
+        tab.seesRow("127.91.0.1", "registered: 1").click("^Enable$").confirm().sees("was enabled.");
+        api.remove("worded", "127.91.0.2");
+
+        finds("worded Disable", "Disable");
+        finds("worded Enable 127.91.0.1 weight", "Enable", "Set override");
+        finds("worded Remove", "Remove instance", "Removed by an operator");
+        tab.inChinese(() -> {
+            finds("worded 下线 127.91.0.1", "下线");
+            finds("worded 上线", "上线");
+            finds("worded 删除", "删除实例", "被运维删除");
+        });
+        tab.go("history?serviceName=worded&kind=gone").seesRow("Removed by an operator", "nacos");
+        tab.go("history?serviceName=worded").sees("Set override").checkInBothLanguages("history-words", "被运维删除");
+
+        api.reader("hears", "public:DEFAULT_GROUP:naming/worded");
+        try (Tab own = chromium.open(server, "en", "history?search=Disable")) {
+            own.logIn("hears", "hears").seesRow("127.91.0.1", "Disable");
+            assertThat(own.page().locator("main")).not().containsText("nacos");
+        }
+    }
+
+    @Test
+    void eventsNameTheirSubjectAndAreFoundByIt() throws IOException {
+        api.call("POST", "admin/core/namespace?namespaceName=Generated");
+        String id = api.get("admin/core/namespace/list")
+                .valueStream()
+                .filter(each -> each.path("namespaceShowName").asString().equals("Generated"))
+                .findFirst()
+                .orElseThrow()
+                .path("namespace")
+                .asString();
+        api.register("affected", "127.92.0.1", "&namespaceId=" + id);
+        api.call("PUT", "admin/ns/drain?network=127.92.0.0/24");
+        api.call("PUT", "admin/ns/drain?network=127.92.1.0/24");
+        api.call("DELETE", "admin/ns/instance?serviceName=affected&ip=127.92.0.1&port=80&namespaceId=" + id);
+
+        for (String filter : List.of("namespaceId=" + id, "ip=127.92.0.0/24")) {
+            tab.go("history?" + filter).seesRow("127.92.0.1", "affected");
+            assertThat(tab.row("Drained").locator("td:nth-child(3)")).hasText(new String[] {"127.92.0.0/24Network"});
+        }
+        tab.go("history?namespaceId=" + id).seesRow("Create namespace", "GeneratedNamespace");
+        tab.checkInBothLanguages("history-subjects", "127.92.0.0/24网段");
+        api.call("DELETE", "admin/core/namespace?namespaceId=" + id);
+        tab.go("namespaces").page().reload();
+        tab.go("history?search=" + id).seesRow("Delete namespace", "GeneratedNamespace");
+    }
+
+    @Test
+    void valuesReadAsInTheirForms() throws IOException {
+        api.call("POST", "admin/ns/service?serviceName=spelled&ephemeral=false&protectThreshold=0.3");
+        api.call("PUT", "admin/ns/service?serviceName=spelled&protectThreshold=-1");
+        api.register("spelled", "127.93.0.1", "&ephemeral=false");
+
+        tab.go("history?serviceName=spelled&atMillis=" + (System.currentTimeMillis() + 1_000));
+
+        tab.sees("Protection threshold: 30%").sees("Protection threshold: Off").sees("127.93.0.1:80 (Persistent)");
+        tab.checkInBothLanguages("history-values", "保护阈值: 关闭");
+        tab.go("service?serviceName=spelled")
+                .row("127.93.0.1")
+                .getByText("Persistent")
+                .click();
+        assertThat(tab.page().locator("h1")).hasText("127.93.0.1:80 (Persistent)");
+    }
+
+    @Test
+    void wrongPasswordsHaveTheirUserAndTheirOwnCount() throws IOException {
+        server.http().newUser("forgets", "dev:*:*", "r");
+        Http stranger = server.http().anonymous();
+        for (String user : List.of("forgets", "forgets", "my-password")) {
+            stranger.exchange("POST", "/v3/auth/user/login?password=wrong&username=" + user)
+                    .expect(403);
+            stranger.get("/v3/admin/ns/catalog").expect(403);
+        }
+
+        tab.go("access?tab=denied");
+
+        assertThat(tab.row("Wrong user name").locator("td:nth-child(4)")).hasText(new String[] {"1", "2"});
+        tab.seesRow("forgets", "Wrong user name or password").seesRow("Unknown name", "Wrong user name");
+        assertThat(main()).not().containsText("my-password");
+        tab.checkInBothLanguages("denied-calls", "用户名或密码错误");
+    }
+
+    @Test
+    void theSearchOfServicesFindsWhatPeopleType() throws IOException {
+        api.call("POST", "admin/core/namespace?namespaceId=n94&namespaceName=Depot");
+        api.register("typed-1237-a", "127.94.6.3", "&namespaceId=n94&groupName=STOCK");
+        api.register("typed-1237-a", "127.94.6.30", "");
+        api.register("typed-other", "127.94.7.39", "");
+
+        for (String search : List.of("127.94.6.3", "127.94.6.3:80", "depot", "STOCK@@typed-1237-a")) {
+            tab.go("namespaces").go("services?search=" + Http.encode(search)).sees("1 found");
+            tab.seesRow("typed-1237-a", "Depot / STOCK");
+        }
+        for (String search : List.of("*1237*", "typed*a", "127.94.6.0/24", "127.94.6.", "127.94.6.3*")) {
+            tab.go("namespaces").go("services?search=" + Http.encode(search)).sees("2 found");
+        }
+        tab.seesRow("STOCK", "127.94.6.3:80").checkInBothLanguages("services-by-address", "127.94.6.30:80");
+    }
+
+    @Test
+    void theSearchOverEverythingFindsNetworksAndTheAddressesOfNarrowUsers() throws IOException {
+        api.register("narrow", "127.95.0.1", "&groupName=NARROW");
+        api.register("foreign", "127.95.0.2", "");
+        api.reader("narrow", "public:NARROW:*");
+
+        tab.go("now").click("Search services").page().locator("dialog input").fill("127.95.0.0/24");
+        tab.sees("What happened to 127.95.0.0/24").checkInBothLanguages("search-network", "127.95.0.2");
+        dialog().locator("a").first().click();
+        tab.seesRow("127.95.0.2", "foreign").checkInBothLanguages("network", "对网段摘流");
+
+        try (Tab own = chromium.open(server, "en", "services")) {
+            own.logIn("narrow", "narrow").sees("1 found").click("Search services");
+            own.page().locator("dialog input").fill("127.95.0.");
+            assertThat(own.page().locator("dialog a")).hasText(new String[] {"127.95.0.1 Address"});
+            own.page().keyboard().press("Enter");
+            own.seesRow("127.95.0.1:80", "narrow");
+        }
+    }
+
+    @Test
+    void explainNeedsNoNamespaceAndNoWholeNameAndLeadsToTheHistory() throws IOException {
+        api.register("explained", "127.96.0.1", "");
+        api.register("explained", "127.96.0.2", "&namespaceId=dev");
+        try (Application consumer = Application.connect(api, "frontend", "127.96.0.9")) {
+            consumer.subscribe("explained", "");
+
+            tab.go("consumers?name=explained&ip=127.96.0.1:80").sees("is shown: it is registered");
+            tab.sees("it is not registered in this service").checkInBothLanguages("explain-anywhere", "可见：已注册");
+
+            tab.go("consumers?serviceName=explained&ip=127.96.0.1:80&consumer=front");
+            tab.sees("No subscriber is named front.").seesRow("frontend", "Up to date");
+            assertThat(main()).not().containsText("has no subscription");
+            tab.checkInBothLanguages("explain-similar", "没有名为 front 的订阅者");
+            tab.click("^frontend$").sees("is shown: it is registered");
+        }
+        api.remove("explained", "127.96.0.1");
+        tab.go("consumers?serviceName=explained&ip=127.96.0.1:80").sees("it was removed");
+        tab.click("History").seesRow("127.96.0.1", "explained").sees("Newest first");
+    }
+
+    @Test
+    void namesakesCanBeToldApart() throws IOException {
+        api.call("POST", "admin/core/namespace?namespaceId=twin-a&namespaceName=Twin");
+        for (String group : List.of("A", "B")) {
+            api.call("PUT", "admin/ns/traffic?namespaceId=twin-a&serviceName=same&nearby=true&groupName=" + group);
+        }
+        tab.go("namespaces?search=twin-a").seesRow("twin-a", "Delete").click("Delete");
+        tab.sees("The traffic rule of A / same").checkInBothLanguages("rule-obstacles", "B / same");
+
+        tab.click("Cancel").click("New namespace");
+        field("Name").fill("Twin");
+        field("ID").fill("twin-b");
+        tab.sees("The namespace twin-a has this name already").checkInBothLanguages("same-name", "已使用此名称");
+        tab.confirm().sees("was created.").page().reload();
+
+        tab.sees("Twin (twin-a)").sees("Twin (twin-b)");
+    }
+
+    private void finds(String search, String... causes) {
+        tab.go("history?search=" + Http.encode(search));
+        assertThat(tab.page().locator("tbody td:nth-child(5) > span")).hasText(causes);
     }
 
     private void check(String service, String checker) {

@@ -214,7 +214,7 @@ class NamingScreensIT extends BrowserSuite {
         tab.confirm().seesRow("east", "Serves alone");
 
         api.register("near", "127.47.1.2", "&ephemeral=false");
-        tab.seesRow("127.47.1.2", "1, shown as 2").seesRow("west", "Serves alone");
+        tab.seesRow("127.47.1.2", "% of its share").seesRow("west", "Serves alone");
         api.register("near", "127.47.1.1", "&ephemeral=false&weight=3");
         tab.seesRow("west", "Spills").checkAccessibility("en-traffic");
         tab.row("west").getByText("Drain").click();

@@ -100,8 +100,8 @@ public sealed interface RegistryEvent {
     /** The stored checks of ephemeral instances changed. */
     record ChecksChanged() implements RegistryEvent {}
 
-    /** An operator started or replaced a drain through this node. */
-    record Drained(Drain drain, Origin origin) implements RegistryEvent {}
+    /** An operator started or replaced a drain through this node. It covered instances in {@code namespaces}. */
+    record Drained(Drain drain, Origin origin, List<String> namespaces) implements RegistryEvent {}
 
     /** An operator removed a drain through this node, or it expired and {@code origin} is null. */
     record DrainEnded(Drain drain, @Nullable Origin origin) implements RegistryEvent {}

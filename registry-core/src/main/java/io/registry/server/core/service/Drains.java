@@ -2,6 +2,7 @@ package io.registry.server.core.service;
 
 import com.google.common.collect.Sets;
 import io.registry.api.model.Instance;
+import io.registry.api.model.ServiceKey;
 import io.registry.server.core.client.EurekaMark;
 import io.registry.server.core.model.naming.Drain;
 import io.registry.server.net.ip.NetworkNames;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** An immutable set of drains, indexed by address. */
@@ -57,6 +59,12 @@ public final class Drains {
     /** Takes the instance with its overrides, since those can change its zone. */
     public boolean covers(Instance instance) {
         return !all.isEmpty() && !idsCovering(instance).isEmpty();
+    }
+
+    /** Returns the services in which these drains cover an instance now. */
+    public Stream<ServiceKey> coveredIn(ServiceManager services) {
+        return services.hosts().mayBeCovered(all).stream()
+                .filter(key -> services.viewOrAbsent(key).instances().stream().anyMatch(this::covers));
     }
 
     /** Disables an instance if it is {@linkplain #covers covered}. */

@@ -118,6 +118,15 @@ public final class NamespaceRoutes {
         return other == null ? UUID.randomUUID().toString() : other;
     }
 
+    private static Namespace created(HttpCall call, ParamGroup<Namespace> parameters) {
+        Namespace namespace = call.params().get(parameters);
+        if (call.params().get(CUSTOM_ID) == null) {
+            // The id may be a random one.
+            call.note(ID.name(), namespace.id());
+        }
+        return namespace;
+    }
+
     private Operation readV1Operation() {
         return Operation.of("Lists the namespaces, returns one, or checks an id.", this::readV1)
                 .params(V1_SHOW, ID, V1_CHECK, CHECKED_ID)
@@ -147,7 +156,7 @@ public final class NamespaceRoutes {
         if (!params.has(CUSTOM_ID) && !params.has(ID)) {
             throw RequiredParams.missing(CUSTOM_ID);
         }
-        return RecordJson.bare(call.await(namespaces.create(params.get(V1_NAMESPACE))));
+        return RecordJson.bare(call.await(namespaces.create(created(call, V1_NAMESPACE))));
     }
 
     private Operation updateV1Operation() {
@@ -173,7 +182,7 @@ public final class NamespaceRoutes {
     }
 
     private Response deleteV1(HttpCall call) {
-        call.await(namespaces.delete(call.params().get(V1_ID)));
+        remove(call, call.params().get(V1_ID));
         return RecordJson.bare(true);
     }
 
@@ -184,7 +193,7 @@ public final class NamespaceRoutes {
     }
 
     private Response createV2(HttpCall call) {
-        Namespace namespace = call.params().get(NAMESPACE);
+        Namespace namespace = created(call, NAMESPACE);
         return call.await(namespaces.create(namespace))
                 ? RecordJson.success(true)
                 : ResultBody.error(
@@ -194,7 +203,7 @@ public final class NamespaceRoutes {
     }
 
     private Response createV3(HttpCall call) {
-        Namespace namespace = call.params().get(NAMESPACE);
+        Namespace namespace = created(call, NAMESPACE);
         if (!call.await(namespaces.create(namespace))) {
             throw new RegistryException(
                     ErrorCode.NAMESPACE_EXISTS, "namespaceId [" + namespace.id() + "] already exist.");
@@ -227,8 +236,16 @@ public final class NamespaceRoutes {
     }
 
     private Response delete(HttpCall call) {
-        call.await(namespaces.delete(call.params().get(ID_ARGUMENT)));
+        remove(call, call.params().get(ID_ARGUMENT));
         return RecordJson.success(true);
+    }
+
+    private void remove(HttpCall call, String id) {
+        Namespace namespace = namespaces.find(id);
+        if (namespace != null) {
+            call.note(NAME.name(), namespace.name());
+        }
+        call.await(namespaces.delete(id));
     }
 
     private Operation detailOperation(Format format) {

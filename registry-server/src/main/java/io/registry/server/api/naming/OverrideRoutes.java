@@ -9,6 +9,7 @@ import io.registry.server.core.query.Page;
 import io.registry.server.core.query.Paging;
 import io.registry.server.http.Access;
 import io.registry.server.http.AddressSearch;
+import io.registry.server.http.AuditFilter;
 import io.registry.server.http.Expiry;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Operation;
@@ -31,6 +32,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -103,6 +106,11 @@ final class OverrideRoutes {
         Params params = call.params();
         long now = overrides.nowMillis();
         long expiry = Expiry.read(params, now);
+        Boolean before = present(params).map(InstanceOverride::enabled).orElse(null);
+        Boolean enabled = params.get(InstanceParams.PATCH).enabled();
+        if (!Objects.equals(enabled, before) && (enabled != null || Boolean.FALSE.equals(before))) {
+            call.note(AuditFilter.CHANGE, Boolean.FALSE.equals(enabled) ? "disable" : "enable");
+        }
         call.await(overrides.set(
                 params.get(ServiceNames.SERVICE),
                 params.get(TARGET),
@@ -110,6 +118,19 @@ final class OverrideRoutes {
                 expiry,
                 enabledExpiry(params, now, expiry)));
         return ResultBody.OK;
+    }
+
+    /** A call replaces the whole override, so only the one before tells whether it disables or enables. */
+    private Optional<InstanceOverride> present(Params params) {
+        List<OverrideOperator.Entry> all = overrides.of(params.get(ServiceNames.SERVICE));
+        OverrideTarget target = params.get(TARGET);
+        return all.stream()
+                .filter(each -> each.target().scope() == target.scope()
+                        && each.target().port() == target.port()
+                        && each.target().cluster().equals(target.cluster())
+                        && Spellings.same(each.target().ip(), target.ip()))
+                .map(OverrideOperator.Entry::override)
+                .findFirst();
     }
 
     private static long enabledExpiry(Params params, long now, long ofRest) {
@@ -131,6 +152,11 @@ final class OverrideRoutes {
 
     private Response remove(HttpCall call) {
         Params params = call.params();
+        present(params)
+                .filter(set -> Boolean.FALSE.equals(set.enabled())
+                        && set.weight() == null
+                        && set.metadata().isEmpty())
+                .ifPresent(disabling -> call.note(AuditFilter.CHANGE, "enable"));
         return RecordJson.success(call.await(overrides.remove(params.get(ServiceNames.SERVICE), params.get(TARGET))));
     }
 
