@@ -131,7 +131,7 @@ public final class LocalAddress {
     }
 
     /** Strips the IPv6 scope id, which has no meaning on other hosts. */
-    private static String text(InetAddress address) {
+    public static String text(InetAddress address) {
         return address.getHostAddress().replaceFirst("%.*", "");
     }
 }

@@ -65,7 +65,7 @@ final class OwnAddress {
                             hasWebServer(settings) ? "server.address" : "spring.grpc.server.address", InetAddress.class)
                     .orElse(null);
             if (bound != null && !bound.isAnyLocalAddress() && suits(bound, servers)) {
-                return Optional.of(withoutScope(bound));
+                return Optional.of(LocalAddress.text(bound));
             }
             // With one network there is no choice, and a start need not wait for DNS.
             boolean several = NetworkInterface.networkInterfaces()
@@ -88,12 +88,7 @@ final class OwnAddress {
     }
 
     static String text(InetAddress address) {
-        return Hosts.bracketed(withoutScope(address));
-    }
-
-    /** An IPv6 scope id has no meaning on other hosts. */
-    private static String withoutScope(InetAddress address) {
-        return address.getHostAddress().replaceFirst("%.*", "");
+        return Hosts.bracketed(LocalAddress.text(address));
     }
 
     /** Consumers of a remote registry would call themselves at a loopback address. */
