@@ -18,12 +18,13 @@ const TIMEOUT_MILLIS = 60_000;
 const ARGUMENT_CHARS_MAX = 100_000;
 
 /**
- * The options of every request. A proxy may rewrite `Host`, use `Authorization`, or redirect to its own login.
+ * The options of every request. A proxy may rewrite `Host`, use `Authorization`, or redirect to its own login. A
+ * person can mend what the server would otherwise store with a warning.
  * @returns {RequestInit}
  */
 export function requestOptions() {
   const token = session.user && {accessToken: session.user.accessToken};
-  return {headers: {'Registry-Page-Host': location.host, ...token}, redirect: 'manual'};
+  return {headers: {'Registry-Page-Host': location.host, Prefer: 'handling=strict', ...token}, redirect: 'manual'};
 }
 
 /** Whether a proxy has sent an error or a page in place of the server. @param {Response} response */

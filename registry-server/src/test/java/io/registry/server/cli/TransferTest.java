@@ -18,6 +18,7 @@ import io.registry.server.remote.RemoteServer;
 import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.CutProxy;
+import io.registry.server.testkit.Http;
 import io.registry.server.testkit.Ports;
 import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestServer;
@@ -1090,6 +1091,41 @@ class TransferTest {
                 .with(LASTING)
                 .with("enabled", enabled));
         awaitInstances(service, all -> Objects.requireNonNull(all.get(ip)).enabled() == enabled);
+    }
+
+    @Test
+    void aHeaderThatIsNeverSentIsStoredWithAWarningUnlessTheCallerIsStrict() {
+        String namespace = there.newNamespace();
+        String checker = "{\"type\":\"HTTP\",\"path\":\"/he alth\",\"headers\":\"Host:hush\"}";
+        Map<String, String> cluster = Map.of(
+                "clusterName",
+                "DEFAULT",
+                "checkPort",
+                "81",
+                "useInstancePort4Check",
+                "false",
+                "healthChecker",
+                checker);
+        there.call(there.instance("POST", namespace, "db", "127.0.2.1"));
+        there.call(there.naming("PUT", "cluster", namespace, "db").with(cluster));
+        awaitInstances(new ServiceKey(namespace, Side.GROUP, "db"), all -> all.size() == 1);
+
+        assertThat(importing(namespace, "").ends(0))
+                .contains("db DEFAULT: a header is stored, but never sent")
+                .doesNotContain("hush");
+
+        for (String path : List.of("/v1/ns/cluster", "/v3/admin/ns/cluster")) {
+            String call = path + "?namespaceId=" + namespace + "&serviceName=" + Side.GROUP + "@@db&clusterName=east"
+                    + "&checkPort=81&useInstancePort4Check=false&healthChecker=" + Http.encode(checker);
+            assertThat(server.http()
+                            .header("Prefer", "handling=strict")
+                            .put(call)
+                            .expect(400)
+                            .header("Registry-Fault"))
+                    .startsWith("check-path?");
+            assertThat(server.http().put(call).expect(200).header("Registry-Fault"))
+                    .startsWith("check-header-name?name=Host&");
+        }
     }
 
     @Test

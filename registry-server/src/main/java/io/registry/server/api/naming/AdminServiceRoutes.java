@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.registry.api.model.ServiceKey;
 import io.registry.proto.json.Utf8Json;
 import io.registry.server.core.member.SubscriptionFilter;
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.naming.ClusterConfig;
 import io.registry.server.core.model.naming.Selector;
 import io.registry.server.core.query.Discovery;
@@ -87,7 +88,7 @@ final class AdminServiceRoutes {
                 .with(Access.ANY_USER)
                 .get("/selector/types", selectorTypesOperation().costing(Cost.SMALL));
         routes.under(List.of("/v3/admin/ns", "/v3/console/ns/service"), Checkers.ACCESS)
-                .put("/cluster", forms.updateCluster());
+                .put("/cluster", forms.updateCluster(AdminServiceRoutes::stored).returns(String.class));
         routes.under("/v3/admin/ns/health", Access.operate(Subject.SERVICE))
                 .put("/instance", forms.setHealth())
                 .with(Access.ANY_USER)
@@ -177,5 +178,10 @@ final class AdminServiceRoutes {
                 row.agent(),
                 row.app(),
                 row.address());
+    }
+
+    private static Response stored(Fault.@Nullable Note warning) {
+        record Warned(int code, String message, String data, String warning) {}
+        return warning == null ? ResultBody.OK : RecordJson.bare(new Warned(0, "success", "ok", warning.text()));
     }
 }

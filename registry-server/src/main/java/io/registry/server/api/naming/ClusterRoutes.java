@@ -25,14 +25,16 @@ final class ClusterRoutes {
     private static final Param.Given<Boolean> HEALTHY = InstanceParams.HEALTHY.required();
 
     private final ServiceOperator services;
+    private final FormServices forms;
 
-    ClusterRoutes(ServiceOperator services) {
+    ClusterRoutes(ServiceOperator services, FormServices forms) {
         this.services = services;
+        this.forms = forms;
     }
 
     void addTo(Routes routes) {
         routes.under("/v1/ns", Checkers.ACCESS)
-                .put("/cluster", updateOperation())
+                .put("/cluster", forms.updateCluster(warning -> Response.OK).returnsText())
                 .with(Access.ANY_USER)
                 .get("/health/checkers", checkersOperation().costing(Cost.SMALL));
         routes.under(List.of("/v1/ns/health", "/v1/ns/health/instance"), Access.operate(Subject.SERVICE))
@@ -43,21 +45,6 @@ final class ClusterRoutes {
         return Operation.of(
                         "Lists the types of health check with their defaults.", call -> RecordJson.bare(Checkers.all()))
                 .returnsBare(Map.class, String.class, Object.class);
-    }
-
-    private Operation updateOperation() {
-        return Operation.of("Sets the health check of a cluster.", this::update)
-                .params(ServiceNames.SERVICE, ServiceParams.CLUSTER, ServiceParams.CLUSTER_CONFIG)
-                .returnsText();
-    }
-
-    private Response update(HttpCall call) {
-        Params params = call.params();
-        call.await(services.updateCluster(
-                params.get(ServiceNames.SERVICE),
-                params.get(ServiceParams.CLUSTER),
-                params.get(ServiceParams.CLUSTER_CONFIG)));
-        return Response.OK;
     }
 
     private Operation setHealthOperation() {

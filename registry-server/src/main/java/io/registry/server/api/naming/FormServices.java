@@ -1,9 +1,12 @@
 package io.registry.server.api.naming;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.registry.api.error.RegistryException;
 import io.registry.api.model.ServiceKey;
+import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.command.CheckOperator;
 import io.registry.server.core.command.ServiceOperator;
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.naming.ClusterConfig;
 import io.registry.server.core.model.naming.ServiceMetadata;
 import io.registry.server.core.service.ServiceView;
@@ -28,10 +31,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The calls about services, clusters and health that v2 and v3 have in common. */
 final class FormServices {
+    private static final Logger LOG = LoggerFactory.getLogger(FormServices.class);
 
     private static final Param.Given<Boolean> EPHEMERAL = Param.bool(
                     "ephemeral", "Whether the service is for ephemeral instances.")
@@ -176,22 +183,39 @@ final class FormServices {
                 view.ephemeral()));
     }
 
-    Operation updateCluster() {
-        return Operation.of("Sets the health check of a cluster.", this::updateCluster)
-                .params(ServiceNames.SERVICE, ServiceParams.CLUSTER, ServiceParams.CLUSTER_CONFIG)
-                .returns(String.class);
+    /** {@code done} gets the warning, if there is one. */
+    Operation updateCluster(Function<Fault.@Nullable Note, Response> done) {
+        return Operation.of(
+                        "Sets the health check of a cluster. A header that checks never send is stored, with a warning."
+                                + " With Prefer: handling=strict it is refused, like a blank in the path.",
+                        call -> {
+                            Fault.Note warning = updateCluster(call);
+                            return warning == null
+                                    ? done.apply(null)
+                                    : done.apply(warning).because(warning.fault());
+                        })
+                .params(ServiceNames.SERVICE, ServiceParams.CLUSTER, ServiceParams.CLUSTER_CONFIG);
     }
 
-    /** Version 1 stores any path and headers, as Nacos does. */
-    private Response updateCluster(HttpCall call) {
+    /** Nacos stores any path and headers, so its clients and an import may send them. */
+    private Fault.@Nullable Note updateCluster(HttpCall call) {
         Params params = call.params();
         ServiceKey service = params.get(ServiceNames.SERVICE);
         String cluster = params.get(ServiceParams.CLUSTER);
         ClusterConfig config = params.get(ServiceParams.CLUSTER_CONFIG);
-        CheckOperator.checkPath(config.check().path());
-        checkHeaders.accept(config.check().headers());
+        if (call.header("Prefer").contains("handling=strict")) {
+            CheckOperator.checkPath(config.check().path());
+            checkHeaders.accept(config.check().headers());
+        }
         call.await(services.updateCluster(service, cluster, config));
-        return ResultBody.OK;
+        try {
+            checkHeaders.accept(config.check().headers());
+            return null;
+        } catch (RegistryException e) {
+            String warning = "a header is stored, but never sent: " + UntrustedText.sanitize(e.getMessage(), 1_000);
+            LOG.warn("{} service={} cluster={}", warning, service, cluster);
+            return new Fault.Note(warning, Fault.of(e));
+        }
     }
 
     Operation setHealth() {

@@ -49,7 +49,7 @@ public final class NamingFeature implements Feature {
         new BeatRoutes(heartbeats).addTo(routes);
         new V1ServiceRoutes(services, discovery, subscribers, secrets).addTo(routes);
         new CatalogRoutes(discovery, secrets).addTo(routes);
-        new ClusterRoutes(services).addTo(routes);
+        new ClusterRoutes(services, serviceForms).addTo(routes);
         new V2InstanceRoutes(instances, discovery, lists, heartbeats, instanceForms).addTo(routes);
         new V2ServiceRoutes(serviceForms, discovery).addTo(routes);
         new ClientInstanceRoutes(instanceForms, instances, discovery, encoding).addTo(routes);

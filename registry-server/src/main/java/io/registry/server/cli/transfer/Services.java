@@ -10,6 +10,7 @@ import io.registry.server.remote.Catalog;
 import io.registry.server.remote.Catalog.Cluster;
 import io.registry.server.remote.Catalog.Service;
 import io.registry.server.remote.Catalog.Summary;
+import io.registry.server.remote.Json;
 import io.registry.server.remote.RemoteException;
 import java.io.IOException;
 import java.util.HashMap;
@@ -189,9 +190,7 @@ final class Services {
                 continue;
             }
             Item item = item(Item.Kind.CLUSTER, theirs.key(), each.getKey());
-            // Version 3 refuses the headers that Nacos stores and a check never sends.
-            Call write = Call.of("PUT", "v1/ns/cluster")
-                    .with(call("PUT", "cluster", theirs.key()).params())
+            Call write = call("PUT", "cluster", theirs.key())
                     .with("clusterName", each.getKey())
                     .with(wanted);
             boolean unset = ours == null || present.equals(PLAIN_CLUSTER) && !pass.isMarked(item);
@@ -199,12 +198,12 @@ final class Services {
                 Names.checkService(theirs.key());
                 Names.checkCluster(each.getKey());
             };
-            pass.settle(
-                    item,
-                    wanted,
-                    unset ? null : present,
-                    check,
-                    () -> target.server().text(write));
+            pass.settle(item, wanted, unset ? null : present, check, () -> {
+                String warning = Json.text(target.server().envelope(write), "warning");
+                if (!warning.isEmpty()) {
+                    pass.note(item + ": " + warning);
+                }
+            });
             if (checks(each.getValue(), "MYSQL")) {
                 pass.note(item + " has a MYSQL check, which never runs here; give it a TCP check");
             }
