@@ -3,6 +3,7 @@
 /** @import {Compared, Comparison, Name, State} from '../types/entries.js' */
 import {propose} from '../action.js';
 import {get, send} from '../api.js';
+import {explain} from '../errors.js';
 import {html, nothing} from '../lit.js';
 import {once, refresh, snapshot} from '../live.js';
 import {NAMESPACES, namespaceName} from '../namespaces.js';
@@ -283,8 +284,8 @@ function merge(content, target) {
   copy({...target, content}, target, () => [
     html`<p>${t('compare.merges', namespaceName(target.namespaceId))}</p>`,
     checked
-      ? loaded(syntax, ({valid, line, column, message, warnings}) =>
-          valid ? slips(warnings) : notice('bad', `${t('syntaxErrorAt', line, column)} ${message}`),
+      ? loaded(syntax, ({valid, line, column, message, fault, warnings}) =>
+          valid ? slips(warnings) : notice('bad', `${t('syntaxErrorAt', line, column)} ${explain(fault, message)}`),
         )
       : nothing,
   ]);

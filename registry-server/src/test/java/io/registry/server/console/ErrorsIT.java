@@ -169,6 +169,20 @@ class ErrorsIT extends BrowserSuite {
     }
 
     @Test
+    void copiedLinesThatBreakTheSyntaxGetASentence() throws IOException {
+        String entry = "admin/cs/config?groupName=G&dataId=lines.yaml&type=yaml&namespaceId=";
+        api.call("POST", entry + "dev&content=" + Http.encode("a: [\n  1\n  ]"));
+        api.call("POST", entry + "public&content=" + Http.encode("a: {\n  1\n  }"));
+        tab.go("compare?namespaceId=dev&other=public&groupName=G&dataId=lines.yaml")
+                .page()
+                .getByLabel("选择第 1 行的差异")
+                .check();
+
+        assertChinese(tab.click("复制所选 1 行").page().locator("dialog .notice.bad"), "有语法错误");
+        tab.checkAccessibility("zh-copied-lines");
+    }
+
+    @Test
     void theServersWordsAreShownOnRequest() throws IOException {
         tab.go("cluster").click("添加节点").page().locator("dialog input").fill("127.0.0.1:" + Ports.free());
         Locator alert = tab.confirm().page().locator("dialog [role=alert]");
