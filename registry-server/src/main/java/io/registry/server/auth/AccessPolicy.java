@@ -219,8 +219,8 @@ public final class AccessPolicy {
         String message = NOT_ALLOWED + " (missing " + missing + (byToken ? "; this API token is read-only)" : ")");
         // A description may stand in place of a resource that the caller must not learn of.
         return verb == null || !resource.contains(":")
-                ? Fault.NOT_ALLOWED.error(ErrorCode.FORBIDDEN, message)
-                : Fault.LACKS_PERMISSION.error(ErrorCode.FORBIDDEN, message, Fault.kind(verb), resource);
+                ? Fault.NOT_ALLOWED.error(message)
+                : Fault.LACKS_PERMISSION.error(message, Fault.kind(verb), resource);
     }
 
     /** Counts and audits a denial. Public for those that no {@link Rule} expresses, such as of a cross-site call. */

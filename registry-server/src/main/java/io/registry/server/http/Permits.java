@@ -1,6 +1,5 @@
 package io.registry.server.http;
 
-import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.auth.BcryptPasswords;
 import io.registry.server.concurrent.FairLimit;
@@ -170,14 +169,11 @@ public final class Permits {
             }
             if (ownCalls() == 0) {
                 return Fault.SCANS_BUSY.error(
-                        ErrorCode.OVER_LIMIT,
                         "full scans of other callers in progress: " + scansMax + " (expected: fewer, try again later)");
             }
             heldBack.refused(caller, work());
-            return Fault.CALLER_BUSY.error(
-                    ErrorCode.OVER_LIMIT,
-                    (cost.isScan() ? "full scans" : "requests") + " of this caller in progress: " + ownCalls()
-                            + " (expected: fewer at a time, try again later)");
+            return Fault.CALLER_BUSY.error((cost.isScan() ? "full scans" : "requests") + " of this caller in progress: "
+                    + ownCalls() + " (expected: fewer at a time, try again later)");
         }
 
         private int ownCalls() {

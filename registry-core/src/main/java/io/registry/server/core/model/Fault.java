@@ -285,10 +285,6 @@ public enum Fault {
         return restore(other, message, with(values));
     }
 
-    public RegistryException error(ErrorCode code, String message, Object... values) {
-        return restore(code, message, with(values));
-    }
-
     /** Gives this kind to an error that a shared method has worded. */
     public RegistryException on(RegistryException error, Object... values) {
         return as(error.code(), error.getMessage(), values);

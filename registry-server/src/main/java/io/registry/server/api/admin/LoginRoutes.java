@@ -1,7 +1,5 @@
 package io.registry.server.api.admin;
 
-import io.registry.api.error.ErrorCode;
-import io.registry.api.error.RegistryException;
 import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.Authenticator;
 import io.registry.server.auth.Credentials;
@@ -92,7 +90,7 @@ final class LoginRoutes {
         // failed.
         boolean restores = readiness.phase() == Readiness.Phase.AWAITING_RESTORE && user.equals(Account.ADMINISTRATOR);
         if (readiness.isStarting() && !restores) {
-            throw new RegistryException(ErrorCode.NOT_READY, "server is starting, please try again later!");
+            throw Fault.STARTING.error("server is starting, please try again later!");
         }
         logins.requireAccounts();
         Authenticator.Identity byToken = tokens.checkAsPassword(user, password);

@@ -1,13 +1,12 @@
 package io.registry.server.api.naming;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import io.registry.api.error.ErrorCode;
-import io.registry.api.error.RegistryException;
 import io.registry.api.model.ServiceKey;
 import io.registry.proto.json.Utf8Json;
 import io.registry.server.auth.Glob;
 import io.registry.server.core.command.ServiceOperator;
 import io.registry.server.core.member.SubscriptionFilter;
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.naming.Selector;
 import io.registry.server.core.model.naming.ServiceMetadata;
 import io.registry.server.core.query.Discovery;
@@ -149,7 +148,7 @@ public final class V1ServiceRoutes {
     private static ServiceKey named(Params params) {
         ServiceKey service = params.get(ServiceParams.V1_SERVICE);
         if (service.name().isEmpty()) {
-            throw new RegistryException(ErrorCode.MISSING_PARAMETER, "Param 'serviceName' is required.");
+            throw Fault.REQUIRED.error("Param 'serviceName' is required.", "serviceName");
         }
         return service;
     }

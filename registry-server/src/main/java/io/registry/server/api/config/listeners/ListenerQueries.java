@@ -1,8 +1,6 @@
 package io.registry.server.api.config.listeners;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.registry.api.error.ErrorCode;
-import io.registry.api.error.RegistryException;
 import io.registry.api.model.ServiceKey;
 import io.registry.server.api.config.entries.ConfigParams;
 import io.registry.server.api.config.entries.EntryAccess;
@@ -17,6 +15,7 @@ import io.registry.server.core.member.MemberResult;
 import io.registry.server.core.member.Members;
 import io.registry.server.core.member.PeerCall;
 import io.registry.server.core.member.PeerCallException;
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.GrayClient;
@@ -339,8 +338,7 @@ public final class ListenerQueries {
                         each.getValue().confirmsEarly()))
                 .toList();
         if (listeners.size() > LISTENERS_MAX) {
-            throw new RegistryException(
-                    ErrorCode.OVER_LIMIT,
+            throw Fault.LIST_TOO_LONG.error(
                     "listeners on one member: too many to list (expected: at most " + LISTENERS_MAX + ")");
         }
         return new Found(listeners.stream().distinct().toList());
