@@ -32,3 +32,9 @@ export function namespaceName(id) {
   }
   return names.get(all)?.get(id) ?? id;
 }
+
+/** For a choice whose result holds the id. @param {string} id */
+export function nameAndId(id) {
+  const name = namespaceName(id);
+  return name === id || name.endsWith(` (${id})`) ? name : `${name} (${id})`;
+}

@@ -5,7 +5,7 @@ import {propose} from '../action.js';
 import {get} from '../api.js';
 import {html, nothing} from '../lit.js';
 import {once, watch} from '../live.js';
-import {namespaceName, NAMESPACES, namespaces} from '../namespaces.js';
+import {nameAndId, namespaceName, NAMESPACES, namespaces} from '../namespaces.js';
 import {announce} from '../outcome.js';
 import {chosenNamespace, listing, route} from '../route.js';
 import {t, term} from '../text.js';
@@ -91,7 +91,7 @@ export async function grantTo(role) {
       label: t('namespace'),
       value: ids.find(id => id === chosenNamespace()),
       options: [
-        ...choices(ids, id => (namespaceName(id) === id ? id : `${namespaceName(id)} (${id})`)),
+        ...choices(ids, nameAndId),
         ['*', t('allNamespaces')],
         [OTHER, t('anotherNamespaceId')],
       ],

@@ -239,6 +239,6 @@ function remove({id, address}, left) {
     need: t('administrator'),
     dangerous: true,
     effect: () => t('removeMemberEffect', left, majority(left)),
-    calls: () => ({method: 'DELETE', path: PATH, params: {id, address}}),
+    calls: () => ({method: 'DELETE', path: PATH, params: {id}}),
   });
 }

@@ -231,9 +231,21 @@ public final class AccessPolicy {
     private Decision deny(Attempt attempt, Principal principal, String why, Rule rule, Resource resource) {
         refused.increment();
         String address = attempt.credentials().address();
-        recent.add(DenialReport.Line.of(
-                principal, address, rule, resource, why, attempt.origin().application(), nowMillis()));
+        String application = attempt.origin().application();
         String claimed = attempt.credentials().user();
+        // People sometimes type their password as the name, so only a user that exists is named. No permission would
+        // help.
+        recent.add(
+                claimed != null && DenialKind.WRONG_LOGIN.has(why) && accounts().user(claimed) != null
+                        ? DenialReport.Line.of(
+                                Principal.user(claimed),
+                                address,
+                                Rule.ANY_USER,
+                                Resource.EVERYTHING,
+                                why,
+                                application,
+                                nowMillis())
+                        : DenialReport.Line.of(principal, address, rule, resource, why, application, nowMillis()));
         String user = principal.isKnown() ? principal.label() : claimed == null ? null : ApiTokens.masked(claimed);
         // The audit log aggregates by the reason, and has a field for the resource.
         String needed = rule.verb() == null ? "" : resource.toString();

@@ -30,11 +30,15 @@ public enum DenialKind {
     /** Returns the name of the kind. A record may have shortened the advice at the end of an error. */
     public static String of(String error) {
         for (DenialKind kind : values()) {
-            if (kind.errors.stream().anyMatch(each -> withoutAdvice(each).equals(withoutAdvice(error)))) {
+            if (kind.has(error)) {
                 return Fault.kind(kind);
             }
         }
         return Fault.kind(OTHER);
+    }
+
+    boolean has(String error) {
+        return errors.stream().anyMatch(each -> withoutAdvice(each).equals(withoutAdvice(error)));
     }
 
     private static String withoutAdvice(String error) {

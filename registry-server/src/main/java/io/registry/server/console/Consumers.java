@@ -48,7 +48,7 @@ import org.jspecify.annotations.Nullable;
 /** Finds the subscriptions on all members, with the revision that each has acknowledged. Any thread; blocks. */
 final class Consumers {
     /** Clients choose their names, so these are truncated. */
-    private static final int NAME_MAX = 128;
+    static final int NAME_MAX = 128;
 
     private static final int APPLICATIONS_MAX = 8;
 

@@ -280,6 +280,9 @@ final class ExplainRoutes {
 
     /** Returns the names of the service's subscribers that contain the given one. */
     private List<String> similar(HttpCall call, ServiceKey service, String consumer) {
+        if (consumer.length() > Consumers.NAME_MAX) {
+            return List.of();
+        }
         Consumers.Query query = new Consumers.Query(
                 null,
                 ServiceName.of(service),

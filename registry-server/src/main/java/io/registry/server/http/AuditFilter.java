@@ -107,11 +107,7 @@ public final class AuditFilter implements CallListener {
     @Override
     public void answered(Access access, HttpCall call, Response response) {
         if (response.status() == 403 && access.audit() == Audit.LOGIN) {
-            // People sometimes type their password as the name, so only a user that exists is named.
-            String name = call.params().raw("username");
-            Principal claimed =
-                    name == null || policy.accounts().user(name) == null ? Principal.ANONYMOUS : Principal.user(name);
-            policy.deny(login(call), claimed, "login failed");
+            policy.deny(login(call), Principal.ANONYMOUS, "login failed");
         }
         if (response.status() < 400 && isOperatorAction(access, call) && access.audit() != Audit.BY_HANDLER) {
             record.accept(operated(access, call, detail(call)));

@@ -665,10 +665,12 @@ class TransferTest {
         assertThat(Stream.of(names)
                         .map(name -> here.call(Call.get("v3/admin/cs/history/list")
                                 .with(here.entry("GET", namespace, name).params())))
-                        .map(page -> page.at("/pageItems/0/changeSetId").asString(""))
+                        .map(page -> page.at("/pageItems/0/action").asString("") + " "
+                                + page.at("/pageItems/0/changeSetId").asString(""))
                         .distinct())
                 .singleElement()
-                .isNotEqualTo("");
+                .asString()
+                .matches("import .+");
     }
 
     /** The source comes back from an older backup, so the target has the only copy of a later entry. */

@@ -71,6 +71,23 @@ class AccessCallsTest {
     }
 
     @Test
+    void aWrongPasswordNamesItsUserOnlyIfThatExists() {
+        operator("wanda");
+
+        assertStatus(403, basic("wanda", "not hers"), "GET " + ENTRY + "wanda");
+        assertStatus(403, basic("typed-password", "wanda"), "GET " + ENTRY + "wanda");
+
+        String denials = "admin/core/access/denials?denied=true&search=";
+        assertThat(admin.call("GET", denials + "wanda").at("/data/pageItems"))
+                .filteredOn(row -> row.at("/denial/user").asString().equals("wanda"))
+                .singleElement()
+                .satisfies(
+                        row -> assertThat(row.at("/denial/action").asString()).isEmpty());
+        assertThat(admin.call("GET", denials + "typed-password").at("/data/pageItems"))
+                .isEmpty();
+    }
+
+    @Test
     void aTokenActsForItsUserUnderItsOwnNameUntilItIsRevoked() {
         AdminApi user = operator("ci");
         String token = token(user, "name=deploy");

@@ -59,6 +59,9 @@ final class MembershipRoutes {
 
     private Response remove(HttpCall call) {
         String id = call.params().get(ID);
+        members().stream()
+                .filter(member -> member.id().equals(id))
+                .forEach(member -> call.note(ADDRESS.name(), member.address()));
         changes.remove(id == null ? call.params().get(REQUIRED_ADDRESS) : id);
         return ResultBody.OK;
     }

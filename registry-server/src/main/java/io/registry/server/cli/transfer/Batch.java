@@ -3,6 +3,7 @@ package io.registry.server.cli.transfer;
 import io.registry.server.core.config.ChangeSet;
 import io.registry.server.core.config.Heal;
 import io.registry.server.core.model.config.ConfigKey;
+import io.registry.server.core.model.config.WriteAction;
 import io.registry.server.remote.Call;
 import io.registry.server.remote.ConfigClient;
 import io.registry.server.remote.ConfigClient.Listed;
@@ -98,7 +99,10 @@ final class Batch {
         Write first = writes.values().iterator().next();
         if (!target.isNacos()) {
             // It may be a rollback, which must reach the applications of this site too.
-            target.server().call(call(PATH).with("heal", Heal.RETRYING.externalName()));
+            target.server()
+                    .call(call(PATH)
+                            .with("heal", Heal.RETRYING.externalName())
+                            .with("action", WriteAction.IMPORT.externalName()));
         } else if (first.wanted() != null) {
             first.wanted().write(target, first.place(), first.present());
         } else {
