@@ -1113,7 +1113,7 @@ class TransferTest {
         awaitInstances(new ServiceKey(namespace, Side.GROUP, "db"), all -> all.size() == 1);
 
         assertThat(importing(namespace, "").ends(0))
-                .contains("db DEFAULT: a header is stored, but never sent")
+                .contains("db DEFAULT: ", "a header is stored, but never sent")
                 .doesNotContain("hush");
 
         for (String path : List.of("/v1/ns/cluster", "/v3/admin/ns/cluster")) {
@@ -1126,7 +1126,27 @@ class TransferTest {
                             .header("Registry-Fault"))
                     .startsWith("check-path?");
             assertThat(server.http().put(call).expect(200).header("Registry-Fault"))
-                    .startsWith("check-header-name?name=Host&");
+                    .contains(" check-header-name?name=Host&");
+        }
+    }
+
+    @Test
+    void aBlankInThePathOfACheckIsStoredWithAWarning() {
+        String namespace = there.newNamespace();
+        server.http()
+                .post("/v1/ns/service?serviceName=db&namespaceId=" + namespace)
+                .expect(200);
+        String checker = Http.encode("{\"type\":\"HTTP\",\"path\":\"/health?key=hush \"}");
+
+        for (String path : List.of("/v1/ns/cluster", "/v3/admin/ns/cluster")) {
+            var response = server.http()
+                    .put(path + "?namespaceId=" + namespace + "&serviceName=db&clusterName=east"
+                            + "&checkPort=81&useInstancePort4Check=false&healthChecker=" + checker)
+                    .expect(200);
+
+            assertThat(response.header("Registry-Fault"))
+                    .startsWith("check-path?value=%2Fhealth")
+                    .doesNotContain("hush");
         }
     }
 

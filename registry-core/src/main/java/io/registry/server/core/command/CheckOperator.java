@@ -43,10 +43,10 @@ public final class CheckOperator {
         checkPath(rule.check().path());
     }
 
-    /** Refuses a path that is probably mistyped. */
+    /** Refuses a path that is probably mistyped. The error does not repeat the query, which may have a secret. */
     public static void checkPath(String path) {
         if (path.chars().anyMatch(c -> Character.isSpaceChar(c) || Character.isISOControl(c))) {
-            String shown = UntrustedText.sanitize(path);
+            String shown = UntrustedText.sanitize(path.replaceFirst("(?s)\\?.*", "?***"));
             throw Fault.CHECK_PATH.error(
                     "path: " + shown + " (expected: no blank or control character; write a blank as %20)", shown);
         }

@@ -8,6 +8,7 @@ import io.registry.server.core.command.CheckOperator;
 import io.registry.server.core.command.ServiceOperator;
 import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.naming.ClusterConfig;
+import io.registry.server.core.model.naming.HealthCheck;
 import io.registry.server.core.model.naming.ServiceMetadata;
 import io.registry.server.core.service.ServiceView;
 import io.registry.server.http.Access;
@@ -25,11 +26,13 @@ import io.registry.server.http.RouteGroup;
 import io.registry.server.http.Routes;
 import io.registry.server.http.ServiceNames;
 import io.registry.server.http.Subject;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -186,8 +189,8 @@ final class FormServices {
     /** {@code done} gets the warning, if there is one. */
     Operation updateCluster(Function<Fault.@Nullable Note, Response> done) {
         return Operation.of(
-                        "Sets the health check of a cluster. A header that checks never send is stored, with a warning."
-                                + " With Prefer: handling=strict it is refused, like a blank in the path.",
+                        "Sets the health check of a cluster. A blank in the path, or a header that checks never send, is"
+                                + " stored with a warning. With Prefer: handling=strict it is refused.",
                         call -> {
                             Fault.Note warning = updateCluster(call);
                             return warning == null
@@ -203,19 +206,24 @@ final class FormServices {
         ServiceKey service = params.get(ServiceNames.SERVICE);
         String cluster = params.get(ServiceParams.CLUSTER);
         ClusterConfig config = params.get(ServiceParams.CLUSTER_CONFIG);
-        if (call.header("Prefer").contains("handling=strict")) {
-            CheckOperator.checkPath(config.check().path());
-            checkHeaders.accept(config.check().headers());
-        }
+        List<Fault.Note> warnings = new ArrayList<>();
+        BiConsumer<String, Runnable> warnUnless = (effect, rule) -> {
+            try {
+                rule.run();
+            } catch (RegistryException e) {
+                if (call.header("Prefer").contains("handling=strict")) {
+                    throw e;
+                }
+                String text = effect + ": " + UntrustedText.sanitize(e.getMessage(), 1_000);
+                warnings.add(new Fault.Note(text, Fault.of(e)));
+            }
+        };
+        HealthCheck check = config.check();
+        warnUnless.accept("the path is stored, but probably mistyped", () -> CheckOperator.checkPath(check.path()));
+        warnUnless.accept("a header is stored, but never sent", () -> checkHeaders.accept(check.headers()));
         call.await(services.updateCluster(service, cluster, config));
-        try {
-            checkHeaders.accept(config.check().headers());
-            return null;
-        } catch (RegistryException e) {
-            String warning = "a header is stored, but never sent: " + UntrustedText.sanitize(e.getMessage(), 1_000);
-            LOG.warn("{} service={} cluster={}", warning, service, cluster);
-            return new Fault.Note(warning, Fault.of(e));
-        }
+        warnings.forEach(warning -> LOG.warn("{} service={} cluster={}", warning.text(), service, cluster));
+        return Fault.Note.join(warnings);
     }
 
     Operation setHealth() {
