@@ -1,7 +1,7 @@
 // Every change goes through one dialog, which shows its effect and its curl command, and offers an undo afterwards.
 /** @import {Call, Failure, Result} from './types.js' */
 import {lacksLogin, send} from './api.js';
-import {explain, joined} from './errors.js';
+import {joined, plainExplanation} from './errors.js';
 import {html, nothing, render, repeat} from './lit.js';
 import {refresh} from './live.js';
 import {mistake} from './names.js';
@@ -386,9 +386,9 @@ function announceResult(text, results, tools, stays = false) {
 /** What the server has said besides its success. @param {Result<any>[]} results */
 function remarks(results) {
   const all = results.flatMap(({data, unreachable, remaining, fault}) => [
-    data?.warning && joined([t('perhapsNotHealed'), explain(data.fault, data.warning)]),
+    data?.warning && joined([t('perhapsNotHealed'), plainExplanation(data.fault, data.warning)]),
     unreachable && t('unreachable', unreachable.join(', ')),
-    remaining && explain(fault, remaining.join(' ')),
+    remaining && plainExplanation(fault, remaining.join(' ')),
   ]);
   return [...new Set(all.filter(Boolean))];
 }

@@ -41,8 +41,16 @@ export function plainSentence(failure) {
   return joined([text, !folds() && quoted(original)]);
 }
 
-/** Words a warning or an error inside a response. @param {string | undefined} fault @param {string} [message] */
-export const explain = (fault, message) => (fault ? plainSentence({...readFault(fault), message}) : quoted(message));
+/**
+ * Renders a warning or an error inside a response.
+ * @param {string | undefined} fault @param {string} [message] @param {(text: string) => string} [frame]
+ */
+export const explain = (fault, message, frame = text => text) =>
+  fault ? sentence({...readFault(fault), message}, frame) : [frame(''), detail(message)];
+
+/** The same as a text. @param {string | undefined} fault @param {string} [message] */
+export const plainExplanation = (fault, message) =>
+  fault ? plainSentence({...readFault(fault), message}) : quoted(message);
 
 /** The server speaks English, so readers of another language see its words only on request. */
 export const folds = () => language !== 'en';

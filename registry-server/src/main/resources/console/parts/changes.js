@@ -2,7 +2,7 @@
 /** @import {Result} from '../types.js' */
 /** @import {Change, Details, Entry, Key} from '../types/entry.js' */
 import {propose} from '../action.js';
-import {explain, joined} from '../errors.js';
+import {joined, plainExplanation} from '../errors.js';
 import {html, nothing} from '../lit.js';
 import {once, watch} from '../live.js';
 import {link} from '../route.js';
@@ -46,7 +46,7 @@ export const author = ({srcUser, srcIp}) => html`${srcUser ?? t('anonymous')}<sm
 
 /** Translates what the server has written into it. @param {Change} [change] */
 export const messageOf = change =>
-  change?.note ? joined([explain(change.note.fault), change.note.text]) : change?.message;
+  change?.note ? joined([plainExplanation(change.note.fault), change.note.text]) : change?.message;
 
 /** @param {Change} [change] */
 export function reason(change) {

@@ -285,7 +285,12 @@ function merge(content, target) {
     html`<p>${t('compare.merges', namespaceName(target.namespaceId))}</p>`,
     checked
       ? loaded(syntax, ({valid, line, column, message, fault, warnings}) =>
-          valid ? slips(warnings) : notice('bad', `${t('syntaxErrorAt', line, column)} ${explain(fault, message)}`),
+          valid
+            ? slips(warnings)
+            : notice(
+                'bad',
+                explain(fault, message, text => `${t('syntaxErrorAt', line, column)} ${text}`),
+              ),
         )
       : nothing,
   ]);

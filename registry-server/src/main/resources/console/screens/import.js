@@ -192,7 +192,7 @@ function findings(rows, title, summary) {
       {title: t('group'), cell: row => row.groupName},
       {
         title: t('import.reason'),
-        cell: row => t('import.errorAt', row.line, row.column, explain(row.fault, row.message)),
+        cell: row => explain(row.fault, row.message, text => t('import.errorAt', row.line, row.column, text)),
       },
     ]),
     rows.length > PAGE_SIZE ? t('andMore', rows.length - PAGE_SIZE) : nothing,

@@ -136,6 +136,13 @@ class ErrorsIT extends BrowserSuite {
         tab.page().locator(".ace_content").click();
         tab.page().keyboard().insertText("version: @version@");
         tab.sees("以该字符开头的值需要加引号。");
+
+        tab.page().keyboard().press("ControlOrMeta+a");
+        tab.page().keyboard().insertText("port: 1\nport: 2");
+        Locator error = tab.page().locator("main .notice.bad");
+        assertChinese(error, "该键重复出现");
+        error.getByText("服务器原文").click();
+        assertThat(error.innerText()).contains("port");
     }
 
     @Test
@@ -178,7 +185,9 @@ class ErrorsIT extends BrowserSuite {
                 .getByLabel("选择第 1 行的差异")
                 .check();
 
-        assertChinese(tab.click("复制所选 1 行").page().locator("dialog .notice.bad"), "有语法错误");
+        Locator error = tab.click("复制所选 1 行").page().locator("dialog .notice.bad");
+        assertChinese(error, "有语法错误");
+        assertThat(error).containsText("服务器原文");
         tab.checkAccessibility("zh-copied-lines");
     }
 
