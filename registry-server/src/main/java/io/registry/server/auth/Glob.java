@@ -43,7 +43,13 @@ public final class Glob {
         int at = star;
         while (star < lastStar && at >= 0) {
             int next = pattern.indexOf(ANY, star + 1);
-            at = after(pattern.substring(star + 1, next), text, at, end);
+            // A list tests one pattern on each of its rows, so spend nothing on a word that is empty or cannot fit.
+            if (next - star - 1 > end - at) {
+                return false;
+            }
+            if (next > star + 1) {
+                at = after(pattern.substring(star + 1, next), text, at, end);
+            }
             star = next;
         }
         return at >= 0;

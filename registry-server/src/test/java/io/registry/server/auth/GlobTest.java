@@ -2,6 +2,9 @@ package io.registry.server.auth;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
+import java.lang.management.ManagementFactory;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -16,6 +19,18 @@ class GlobTest {
             assertThat(Glob.fits(pattern, text))
                     .as("%s on %s", pattern, text)
                     .isEqualTo(text.matches(pattern.replace("*", ".*")));
+        }
+    }
+
+    @Test
+    void aLongPatternCopiesNothingForAShortText() {
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        for (String pattern : List.of("*".repeat(100_000) + "z*", "*" + "z".repeat(100_000) + "*")) {
+            Glob.fits(pattern, "orders");
+            long before = threads.getCurrentThreadAllocatedBytes();
+            boolean fits = Glob.fits(pattern, "orders");
+            assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(pattern.length());
+            assertThat(fits).isFalse();
         }
     }
 
