@@ -77,7 +77,7 @@ export function openSearch() {
     const at = {...everywhere, ...splitAddress(text)};
     const about = [
       host(text),
-      hit('consumers', t('whoHas', text), t('consumers'), link('consumers', at)),
+      !text.includes('/') && hit('consumers', t('whoHas', text), t('consumers'), link('consumers', at)),
       hit('history', t('whatHappened', text), t('history'), link('history', at)),
     ];
     const exact = ADDRESS.test(text) || addresses.includes(text);

@@ -37,7 +37,7 @@ export function view() {
   const drainButton =
     name && mayDrain ? button(t('drain'), () => drain(name, network ? {network} : target), 'danger') : nothing;
   const tools = name && [
-    clientId
+    clientId || network
       ? nothing
       : linkButton([icon('consumers'), t('whoHasIt')], link('consumers', {...address, namespaceId: ''})),
     linkButton(

@@ -421,8 +421,10 @@ class NamingResultsIT extends BrowserSuite {
 
         tab.go("now").click("Search services").page().locator("dialog input").fill("127.95.0.0/24");
         tab.sees("What happened to 127.95.0.0/24").checkInBothLanguages("search-network", "127.95.0.2");
+        assertThat(dialog().locator("a[href*=consumers]")).hasCount(0);
         dialog().locator("a").first().click();
         tab.seesRow("127.95.0.2", "foreign").checkInBothLanguages("network", "对网段摘流");
+        assertThat(main().locator("a[href*=consumers]")).hasCount(0);
 
         try (Tab own = chromium.open(server, "en", "services")) {
             own.logIn("narrow", "narrow").sees("1 found").click("Search services");
