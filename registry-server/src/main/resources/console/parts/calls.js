@@ -71,6 +71,9 @@ const BUTTONS = /** @type {const} */ ([
   ['disable', 'PUT */instance', 'enabled', 'false'],
   ['markHealthy', '*/health/', 'healthy', 'true'],
   ['markUnhealthy', '*/health/', 'healthy', 'false'],
+  ['versionAction.restore', '*/changes', 'change', 'restore'],
+  ['versionAction.import', '*/changes', 'change', 'import'],
+  ['versionAction.clone', '*/changes', 'change', 'clone'],
 ]);
 
 /** Returns an unknown call as it is. @param {string} call @param {Record<string, string | undefined>} [values] Its detail. */

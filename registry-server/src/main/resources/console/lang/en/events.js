@@ -125,7 +125,7 @@ export default {
   'also.PUT.gray': 'Release to some first, widen',
   'also.POST.rollback': 'Restore, rollback',
   'also.POST.rewind': 'Rewind, take back',
-  'also.POST.changes': 'Import, clone, copy, delete',
+  'also.POST.changes': 'Copy, delete',
   'also.DELETE.versions': 'Purge',
   'also.POST.instance': 'Edit, save',
   'also.DELETE.instance': 'Deregister',

@@ -123,7 +123,7 @@ export default {
   'also.PUT.gray': '先灰度发布、扩大范围',
   'also.POST.rollback': '恢复此内容',
   'also.POST.rewind': '回退',
-  'also.POST.changes': '导入、克隆、复制、删除',
+  'also.POST.changes': '复制、删除',
   'also.DELETE.versions': '清除历史版本',
   'also.POST.instance': '编辑、保存',
   'also.DELETE.instance': '注销实例',

@@ -7,7 +7,9 @@ import io.registry.server.auth.Resource;
 import io.registry.server.auth.Rule;
 import io.registry.server.core.config.ChangeSet;
 import io.registry.server.core.config.ChangeSets;
+import io.registry.server.core.model.config.WriteAction;
 import io.registry.server.http.AccessGuard;
+import io.registry.server.http.AuditFilter;
 import io.registry.server.http.HttpCall;
 import java.util.List;
 import java.util.Locale;
@@ -42,7 +44,7 @@ public record ChangeSetCalls(ConfigCalls calls, AccessPolicy policy) {
         CompletionStage<ChangeSet.Result> write = sets().apply(checked);
         return write.whenComplete((result, failure) -> {
             if (failure != null || !result.isRefused()) {
-                details(checked.result()).forEach(detail -> {
+                details(checked).forEach(detail -> {
                     var unused = WriteOutcomes.audited(write, detail, auditor);
                 });
             }
@@ -50,16 +52,19 @@ public record ChangeSetCalls(ConfigCalls calls, AccessPolicy policy) {
     }
 
     /** One record for each changed entry, which searches and permissions go by, and one for a set of several. */
-    private static List<String> details(ChangeSet.Result result) {
+    private static List<String> details(ChangeSets.Checked checked) {
+        ChangeSet.Result result = checked.result();
+        WriteAction action = checked.command().context().action();
+        String change = action == WriteAction.NONE ? "" : " " + AuditFilter.CHANGE + "=" + action.externalName();
         String mark = result.id() == null ? "" : " changeSet=" + result.id();
         List<String> entries = result.outcomes().stream()
                 .filter(ChangeSet.Outcome::changes)
-                .map(each -> each.key() + " " + each.action().name().toLowerCase(Locale.ROOT) + mark)
+                .map(each -> each.key() + " " + each.action().name().toLowerCase(Locale.ROOT) + mark + change)
                 .toList();
         if (entries.size() == 1) {
             return entries;
         }
         String set = "namespaceId=" + result.outcomes().get(0).key().namespace() + mark + " entries=" + entries.size();
-        return Stream.concat(Stream.of(set), entries.stream()).toList();
+        return Stream.concat(Stream.of(set + change), entries.stream()).toList();
     }
 }
