@@ -23,18 +23,22 @@ function valuesOf(entry) {
   return {content, type, desc, configTags, appName, encryptedDataKey: dataKeyOf(entry ?? {})};
 }
 
-/** Returns values as the server would store them. @param {Values} values @returns {Values} */
-export function tidy(values) {
-  const tags = new Set(values.configTags.split(/[,，]/).map(tag => tag.trim()));
+/**
+ * Returns values as the server would store them. A Chinese comma separates the tags that people type, but may be part of a stored one.
+ * @param {Values} values @param {Partial<Values> | null} entry @returns {Values}
+ */
+export function tidy(values, entry) {
+  const comma = values.configTags === entry?.configTags ? ',' : /[,，]/;
+  const tags = new Set(values.configTags.split(comma).map(tag => tag.trim()));
   const configTags = [...tags].filter(Boolean).join(',');
   return {...values, appName: values.appName.trim(), desc: values.desc.trim(), configTags};
 }
 
 /** Returns those values that differ from an entry's. @param {Values} values @param {Partial<Values> | null} entry @returns {Partial<Values>} */
 export function edits(values, entry) {
-  const stored = tidy(valuesOf(entry));
+  const stored = tidy(valuesOf(entry), entry);
   return Object.fromEntries(
-    Object.entries(tidy(values)).filter(([name, value]) => Reflect.get(stored, name) !== value),
+    Object.entries(tidy(values, entry)).filter(([name, value]) => Reflect.get(stored, name) !== value),
   );
 }
 

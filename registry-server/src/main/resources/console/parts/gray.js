@@ -26,8 +26,15 @@ const TYPING_MILLIS = 300;
 /** @param {Rule} rule @returns {Kind} */
 const kindOf = rule => KINDS.find(kind => rule[kind] !== undefined) ?? 'addresses';
 
-/** @param {Rule | Values} source */
+/** @param {Rule} source */
 const ruleOf = ({addresses, labels, percent}) => ({addresses, labels, percent});
+
+/** A Chinese comma separates what people type, but may be part of a stored value. @param {Values} values @param {Rule} [present] */
+const typedRule = ({addresses, labels, percent}, present) => ({
+  addresses: addresses?.replaceAll('，', ','),
+  labels: labels === present?.labels ? labels : labels?.replaceAll('，', ','),
+  percent,
+});
 
 /** @param {Rule} rule */
 export function ruleText(rule) {
@@ -127,7 +134,7 @@ function labelOffers({labels = {}}, rule) {
     }),
   );
   // A rule cannot spell the others.
-  const usable = Object.entries(labels).filter(([name, value]) => /^[\w.-]+$/.test(name) && !/[,=&|]/.test(value));
+  const usable = Object.entries(labels).filter(([name, value]) => /^[\w.-]+$/.test(name) && !/[,，=&|]/.test(value));
   return usable.map(([name, value]) => ({
     label: `${name}=${value}`,
     picked: Boolean(conditions.get(name)?.includes(value)),
@@ -206,7 +213,7 @@ function preview(key, present) {
   let [typed, settled, timer] = ['', '', 0];
   /** @param {Values} values */
   return values => {
-    const planned = {grayName: present?.grayName ?? values.grayName, ...ruleOf(values)};
+    const planned = {grayName: present?.grayName ?? values.grayName, ...typedRule(values, present)};
     if (typed !== JSON.stringify(planned)) {
       typed = JSON.stringify(planned);
       clearTimeout(timer);
@@ -257,7 +264,7 @@ export function startRelease(key, text, editor) {
       editor.effect(values),
     ],
     calls: values =>
-      put(key, {grayName: values.grayName, ...ruleOf(values), ...text, casMd5: ABSENT, message: values.message}),
+      put(key, {grayName: values.grayName, ...typedRule(values), ...text, casMd5: ABSENT, message: values.message}),
     report: (_, {grayName = ''}) => t('gray.started', grayName, mention(key)),
   });
 }
@@ -298,7 +305,7 @@ export function widen(release) {
     title: () => t('gray.widen'),
     fields: [...ruleFields(release, release), messageField()],
     effect: preview(release, release),
-    calls: values => put(release, {...condition, ...ruleOf(values), message: values.message}),
+    calls: values => put(release, {...condition, ...typedRule(values, release), message: values.message}),
     undo: () => put(release, {...condition, ...ruleOf(release)}),
   });
 }

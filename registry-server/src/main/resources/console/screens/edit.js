@@ -194,8 +194,8 @@ function workOn(draft) {
   return work;
 }
 
-/** @param {Pick<Draft, 'key' | 'values'>} draft */
-const filled = ({key, values}) => ({...tidy(values), type: values.type || typeByExtension(key.dataId)});
+/** @param {Pick<Draft, 'key' | 'base' | 'values'>} draft */
+const filled = ({key, base, values}) => ({...tidy(values, base), type: values.type || typeByExtension(key.dataId)});
 
 /** @param {Draft} draft */
 function encryption({key, base, values}) {
@@ -312,7 +312,7 @@ function absence({key, base}, by) {
 function conflict(work, theirs) {
   const {draft} = work;
   const values = merged({base: draft.base, values: {...draft.values, content: work.settled}}, theirs);
-  const mine = filled({key: draft.key, values});
+  const mine = filled({key: draft.key, base: theirs, values});
   const by = changeTo(draft.key, theirs)?.srcUser ?? t('somebody');
   const cause = draft.base ? t('changedMeanwhile', by, time(theirs?.modifyTime ?? 0)) : t('existsAlready');
   function keep() {

@@ -644,7 +644,7 @@ class ConfigCommandsTest {
     }
 
     @Test
-    void aChineseCommaSeparatesTagsAndTheValuesOfARule() {
+    void aChineseCommaIsPartOfATagOrOfARulesValueAsInNacos() {
         Map<String, String> key = Map.of("namespaceId", shell.namespace(), "groupName", "G", "dataId", "a");
         side.call(Call.of("POST", "v3/admin/cs/config")
                 .with(key)
@@ -655,8 +655,8 @@ class ConfigCommandsTest {
                 .with(Map.of("grayName", "canary", "labels", "env=a，b", "content", "2")));
 
         assertThat(side.call(Call.get("v3/admin/cs/config").with(key)).findValuesAsString("configTags"))
-                .containsExactly("订单,支付");
-        assertThat(shell.ok("config gray list G/a")).contains("env=a,b");
+                .containsExactly("订单，支付");
+        assertThat(shell.ok("config gray list G/a")).contains("env=a，b");
     }
 
     @Test

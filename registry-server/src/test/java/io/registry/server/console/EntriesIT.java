@@ -203,6 +203,7 @@ class EntriesIT extends BrowserSuite {
             tab.sees("2 of 2").click("Widen");
             page.getByLabel("Choose clients by").selectOption("labels");
             tab.click("AppName=near").click("AppName=far").sees("2 of 2 listeners would get");
+            page.getByPlaceholder("env=canary").fill("AppName=near，far");
             tab.confirm().seesRow("far", "canary");
             assertThat(api.values(gray, "labels")).containsExactly("AppName=near,far");
 

@@ -9,6 +9,7 @@ import com.microsoft.playwright.Route;
 import com.microsoft.playwright.options.AriaRole;
 import com.microsoft.playwright.options.FilePayload;
 import io.registry.server.testkit.Administrator;
+import io.registry.server.testkit.Http;
 import io.registry.server.testkit.TestServer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -381,6 +382,8 @@ class EntryChangesIT extends BrowserSuite {
         assertThat(entries.count("gone")).isEqualTo(59);
         tab.go("versions?namespaceId=gone&groupName=G&dataId=e-1").seesRow("Current", "Restore · Created");
         tab.seesRow("Current", "Change set of 58 entries");
+        tab.go("history?namespaceId=gone&search=restore%20e-1").seesRow("e-1", "Restore");
+        tab.go("history?namespaceId=gone&search=clone").sees("Nothing found.");
     }
 
     @Test
@@ -393,6 +396,12 @@ class EntryChangesIT extends BrowserSuite {
 
         tab.go("configuration?namespaceId=typed&tag=支付&text=cron*1").seesRow("jobs", "订单");
         tab.sees("* stands for any text").checkInBothLanguages("search", "* 代表任意内容");
+
+        entries.publish("typed", "G/stored", "a: 1", "&configTags=" + Http.encode("订单，支付"));
+        edit("typed", "stored", "");
+        page.getByLabel("Description").fill("only this");
+        tab.click("Save").confirm().sees("Saved stored in typed.");
+        assertThat(page.locator(".entry-facts .tag")).hasText(new String[] {"订单，支付"});
     }
 
     @Test

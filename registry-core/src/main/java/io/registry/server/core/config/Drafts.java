@@ -23,9 +23,6 @@ record Drafts(PersistentStore store, int textBytesMax) {
     private static final Map<String, String> EXTENSIONS =
             Map.of("yml", "yaml", "htm", "html", "txt", ConfigEdit.PLAIN_TEXT);
     static final int ADDITION_MAX = 1_024;
-    /** Separates what people type as a list. A Chinese keyboard gives the second one. */
-    static final String COMMAS = "[,，]";
-
     private static final int TAGS_MAX = 32;
     private static final int TAG_MAX = 128;
 
@@ -118,7 +115,7 @@ record Drafts(PersistentStore store, int textBytesMax) {
     }
 
     static List<String> splitTags(String list) {
-        String[] sent = list.split(COMMAS, SENT_TAGS_MAX + 1);
+        String[] sent = list.split(",", SENT_TAGS_MAX + 1);
         if (sent.length > SENT_TAGS_MAX) {
             throw Fault.TOO_MANY_TAGS.refusal(
                     "config_tags", "more than " + SENT_TAGS_MAX + " tags", "at most " + TAGS_MAX, TAGS_MAX);

@@ -124,7 +124,7 @@ public final class GrayRules {
     }
 
     private static List<String> split(String list) {
-        return Arrays.stream(list.split(Drafts.COMMAS))
+        return Arrays.stream(list.split(","))
                 .map(String::strip)
                 .filter(each -> !each.isEmpty())
                 .distinct()

@@ -97,11 +97,7 @@ public record EntryFilter(
                     criteria(
                             "Only entries with one of these tags, separated by commas" + PATTERN,
                             ConfigOperator::tags,
-                            // 2.0.0 has stored a list with Chinese commas as one tag.
-                            (key, entry) -> entry.tags().stream()
-                                    .flatMap(tag -> Stream.of(tag.split("，")))
-                                    .map(String::strip)
-                                    .toList(),
+                            (key, entry) -> entry.tags(),
                             "configTags",
                             "config_tags"),
                     criteria(
