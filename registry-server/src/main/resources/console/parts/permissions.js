@@ -90,11 +90,7 @@ export async function grantTo(role) {
       name: 'namespace',
       label: t('namespace'),
       value: ids.find(id => id === chosenNamespace()),
-      options: [
-        ...choices(ids, nameAndId),
-        ['*', t('allNamespaces')],
-        [OTHER, t('anotherNamespaceId')],
-      ],
+      options: [...choices(ids, nameAndId), ['*', t('allNamespaces')], [OTHER, t('anotherNamespaceId')]],
     },
     {name: 'id', label: t('idOrPattern'), rule: 'namespace-id*', when: values => values.namespace === OTHER},
     {
