@@ -177,11 +177,21 @@ public final class DrainOperator {
         return new Preview(instances, affected, emptiedCount, emptied);
     }
 
+    /** Returns the namespaces in which a drain covers an instance now, in order. */
+    public List<String> namespacesOf(Drain drain) {
+        return new Drains(List.of(drain), services.zones())
+                .coveredIn(services)
+                .map(ServiceKey::namespace)
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
     /**
      * Starts or replaces a target's drain. Completes when this member's views show it.
      *
      * @param expiresAtMillis epoch milliseconds, or {@link InstanceOverride#NEVER}
-     * @throws RegistryException {@code INSTANCE_NOT_FOUND} if a client publishes nothing; {@code OVER_LIMIT}
+     * @throws RegistryException {@code NOT_FOUND} if a client publishes nothing; {@code OVER_LIMIT}
      */
     public CompletionStage<Drain> start(Target target, long expiresAtMillis) {
         Drain resolved = target.resolve(clients, expiresAtMillis);

@@ -1,14 +1,11 @@
 package io.registry.server.api.naming;
 
-import io.registry.api.model.ServiceKey;
 import io.registry.server.core.command.DrainOperator;
 import io.registry.server.core.command.NodeLimits;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.model.naming.Drain;
 import io.registry.server.core.query.Page;
 import io.registry.server.core.query.Paging;
-import io.registry.server.core.service.Drains;
-import io.registry.server.core.service.ServiceManager;
 import io.registry.server.http.Access;
 import io.registry.server.http.AddressSearch;
 import io.registry.server.http.Audit;
@@ -78,12 +75,10 @@ final class DrainRoutes {
     record EmptiedService(String namespaceId, String groupName, String serviceName) {}
 
     private final DrainOperator drains;
-    private final ServiceManager services;
     private final Consumer<? super RegistryEvent> audit;
 
-    DrainRoutes(DrainOperator drains, ServiceManager services, Consumer<? super RegistryEvent> audit) {
+    DrainRoutes(DrainOperator drains, Consumer<? super RegistryEvent> audit) {
         this.drains = drains;
-        this.services = services;
         this.audit = audit;
     }
 
@@ -107,13 +102,7 @@ final class DrainRoutes {
     private Response start(HttpCall call) {
         Params params = call.params();
         Drain drain = call.await(drains.start(params.get(TARGET), Expiry.read(params, drains.nowMillis())));
-        List<String> namespaces = new Drains(List.of(drain), services.zones())
-                .coveredIn(services)
-                .map(ServiceKey::namespace)
-                .distinct()
-                .sorted()
-                .toList();
-        audit.accept(new RegistryEvent.Drained(drain, call.origin(), namespaces));
+        audit.accept(new RegistryEvent.Drained(drain, call.origin(), drains.namespacesOf(drain)));
         return RecordJson.success(row(drain));
     }
 

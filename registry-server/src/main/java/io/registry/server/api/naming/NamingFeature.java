@@ -56,7 +56,7 @@ public final class NamingFeature implements Feature {
         new AdminInstanceRoutes(instanceForms, instances, discovery).addTo(routes);
         new AdminServiceRoutes(serviceForms, discovery, subscribers).addTo(routes);
         new OverrideRoutes(node.operators().overrides()).addTo(routes);
-        new DrainRoutes(node.operators().drains(), node.core().local().services(), node.audit()).addTo(routes);
+        new DrainRoutes(node.operators().drains(), node.audit()).addTo(routes);
         new MassLossRoutes(node.operators().losses()).addTo(routes);
     }
 }
