@@ -8,7 +8,6 @@ import io.registry.server.testkit.Http;
 import io.registry.server.testkit.Message;
 import io.registry.server.testkit.Metrics;
 import io.registry.server.testkit.SdkConnection;
-import io.registry.server.testkit.SharedServer;
 import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
 import java.io.IOException;
@@ -20,10 +19,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
-import org.junit.jupiter.api.extension.ExtendWith;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
@@ -33,19 +32,19 @@ import tools.jackson.databind.node.ObjectNode;
  * (CD). Where this server differs on purpose, a row also has {@code recorded}. Its messages may continue the recorded
  * ones, and its pushes always name the tenant.
  */
-@ExtendWith(SharedServer.class)
 @Tag("node")
 class RecordedConfigTest {
     private static final JsonMapper JSON = JsonMapper.builder().build();
 
-    private final TestServer server;
-    private final Http http;
+    /** A new one, because a server takes an absent entry for lost only in its first minutes. */
+    @AutoClose
+    private final TestServer server = TestServer.start();
+
+    private final Http http = server.http();
     private ConfigClient client;
     private String lastPushId = "";
 
-    RecordedConfigTest(TestServer server) {
-        this.server = server;
-        http = server.http();
+    RecordedConfigTest() {
         // With the label of a naming connection, which must make no difference.
         client = new ConfigClient(SdkConnection.register(server.port()), Unique.name("marker"), "");
     }
