@@ -91,9 +91,17 @@ final class Bootstrap {
         return state;
     }
 
-    /** Whether the first load has time left. */
-    boolean mayWait(long nowMillis) {
-        return !reloading && nowMillis - startMillis < deadlineMillis;
+    /**
+     * Whether the first load still waits for a peer that it reaches but has not heard. One deadline would be too short:
+     * Kubernetes's DNS keeps this node's former address for 30 s, and the peer then has to connect. The wait counts as
+     * progress, so that the load from that peer has its full time.
+     */
+    boolean awaitsUnheard(long nowMillis) {
+        boolean waits = !reloading && nowMillis - startMillis < 2 * deadlineMillis;
+        if (waits) {
+            progressMillis = nowMillis;
+        }
+        return waits;
     }
 
     void expectMajority(boolean expected) {
@@ -109,7 +117,7 @@ final class Bootstrap {
             expectsMajority = false;
             waitingSinceMillis = nowMillis;
         }
-        return expectsMajority && mayWait(nowMillis + peerWaitMillis);
+        return expectsMajority && !reloading && nowMillis + peerWaitMillis - startMillis < deadlineMillis;
     }
 
     /**

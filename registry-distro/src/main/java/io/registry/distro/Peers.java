@@ -511,7 +511,7 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
         bootstrap.leftToLoad(
                 views.values().stream().mapToLong(PeerView::leftToLoad).sum(), now());
         if (bootstrap.awaitsMajority(now(), 2 * (up.size() + 1) > snapshots.size() + 1)
-                || (bootstrap.mayWait(now()) && snapshots.stream().anyMatch(this::livesUnheard))) {
+                || (snapshots.stream().anyMatch(this::livesUnheard) && bootstrap.awaitsUnheard(now()))) {
             return;
         }
         boolean allPeersSeen = snapshots.stream().allMatch(this::isSeenSinceLoading);
