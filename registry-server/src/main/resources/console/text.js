@@ -90,3 +90,6 @@ export function duration(millis) {
 export function localTime(millis) {
   return new Date(millis - new Date(millis).getTimezoneOffset() * 60_000).toJSON()?.slice(0, 19) ?? '';
 }
+
+/** Returns nothing for a threshold that is off. @param {number} [share] */
+export const percent = (share = -1) => (share < 0 ? '' : String(Number((share * 100).toPrecision(7))));

@@ -68,17 +68,6 @@ export const tabs = (links, current) =>
     ${links.filter(([, target]) => mayOpen(target)).map(([label, target]) => html`<a href=${target} aria-current=${target === current ? 'page' : nothing}>${label}</a>`)}
   </div>`;
 
-/** @param {{serving: number, unhealthy: number, disabled: number}} instances */
-export function healthBar({serving, unhealthy, disabled}) {
-  const label = t('healthOf', serving, unhealthy, disabled);
-  // The content policy forbids the style attribute, but not the property.
-  /** @param {Tone} tone @param {number} share */
-  const part = (tone, share) => (share ? html`<i class=${tone} .style=${`flex-grow: ${share}`}></i>` : nothing);
-  return html`<span class="health" role="img" aria-label=${label} title=${label}
-    >${part('good', serving)}${part('bad', unhealthy)}${part('plain', disabled)}</span
-  >`;
-}
-
 /** @param {number} millis */
 export const ago = millis => html`<time title=${time(millis)}>${fromNow(millis)}</time>`;
 

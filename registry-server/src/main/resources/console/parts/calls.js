@@ -1,7 +1,7 @@
 // Plain words for the calls in the audit log, which records "METHOD path" or the type of a gRPC request, and for the
 // errors that they were denied with.
 import {detail} from '../errors.js';
-import {t, term, terms} from '../text.js';
+import {t, term} from '../text.js';
 
 /**
  * What a path is about, in every version of the API, with the segments that tell it. The first match counts.
@@ -33,14 +33,13 @@ const TOPICS = [
   ['state', 'core', 'actuator', 'server'],
 ];
 
-const SEGMENTS = TOPICS.flatMap(([topic = '', ...segments]) =>
+export const SEGMENTS = TOPICS.flatMap(([topic = '', ...segments]) =>
   (segments.length ? segments : [topic]).map(segment => ({topic, segment, test: new RegExp(`/${segment}s?\\b`)})),
 );
-const SYNONYMS_MAX = 100;
-const BY_OPERATOR = 'change=remove';
+export const BY_OPERATOR = 'change=remove';
 
 /** @type {Record<string, string>} */
-const REQUESTS = {
+export const REQUESTS = {
   InstanceRequest: 'POST.instance',
   BatchInstanceRequest: 'POST.instance',
   PersistentInstanceRequest: 'POST.instance',
@@ -65,7 +64,7 @@ const REQUESTS = {
 const GRAY = {'POST.config': 'PUT.gray', 'DELETE.config': 'DELETE.gray'};
 
 /** The buttons that share a call with others: their text, the call, and what its detail has. */
-const BUTTONS = /** @type {const} */ ([
+export const BUTTONS = /** @type {const} */ ([
   ['disable', '*/override', 'change', 'disable'],
   ['enable', '*/override', 'change', 'enable'],
   ['disable', 'PUT */instance', 'enabled', 'false'],
@@ -110,36 +109,4 @@ export function clientName(id) {
 export function kindOf(call) {
   const [method, path = ''] = call.split(' ');
   return REQUESTS[call] ?? `${method}.${SEGMENTS.find(({test}) => test.test(path))?.topic}`;
-}
-
-/** Tells the server which recorded texts the words of a search stand for, since it knows no translation. */
-export function synonyms(search = '') {
-  const calls = ['POST', 'PUT', 'DELETE', 'GET'].flatMap(method =>
-    SEGMENTS.map(({segment}) => `${method} */${segment}`),
-  );
-  const labels = [
-    ['*|DELETE *', `${t('remove')} ${t('verb.DELETE')}`],
-    [`gone|*|${BY_OPERATOR}`, t('cause.operator')],
-    ...BUTTONS.map(([text, call, name, value]) => [`*|${call}*|*${name}=${value}*`, t(text)]),
-    ...terms('kind').map(([kind, label]) => [`${kind}|*`, label]),
-    ...terms('cause').map(([cause, label]) => [`*|${cause}*`, label]),
-    ...terms('param').map(([name, label]) => [`*|*|*${name}*`, label]),
-    ['started|*', `${t('firstStart')} ${t('restart')}`],
-    ['stopped|*', t('orderlyStop')],
-    ...[...Object.keys(REQUESTS), ...calls].map(call => [
-      `*|${call}*`,
-      `${callName(call)} ${term('also', kindOf(call), '')}`,
-    ]),
-  ];
-  /** A few Latin letters occur in too many words. @param {string} label @param {string} word */
-  const has = (label, word) => (/^\w{1,3}$/.test(word) ? label.split(/\W/) : label).includes(word);
-  const words = search.toLowerCase().split(/\s+/).filter(Boolean);
-  return words
-    .flatMap(word =>
-      labels
-        .filter(([, label = '']) => has(label.toLowerCase(), word))
-        .slice(0, SYNONYMS_MAX / words.length)
-        .map(([pattern]) => `${word} ${pattern}`),
-    )
-    .join('\n');
 }

@@ -5,10 +5,9 @@ import {namespaceName} from '../namespaces.js';
 import {administers, mayOpen} from '../rights.js';
 import {link} from '../route.js';
 import {session} from '../session.js';
-import {t, term, time} from '../text.js';
+import {percent, t, term, time} from '../text.js';
 import {addressLink, badge, memberName, placeOf, serviceLink, table, textLink} from '../ui.js';
 import {callName, clientName, denialCause, instanceCause, kindOf} from './calls.js';
-import {percent} from './service-settings.js';
 
 /** @type {Record<string, import('../ui.js').Tone>} */
 const TONES = {

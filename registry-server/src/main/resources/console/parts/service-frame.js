@@ -5,7 +5,7 @@ import {html, nothing} from '../lit.js';
 import {namespaceName} from '../namespaces.js';
 import {link} from '../route.js';
 import {t, term} from '../text.js';
-import {badge, heading, healthBar, icon, linkButton, tabs, textLink} from '../ui.js';
+import {badge, heading, icon, linkButton, tabs, textLink} from '../ui.js';
 
 /** The states of the catalog, with their tones. */
 export const SERVICE_STATES = /** @type {const} */ ({
@@ -91,3 +91,14 @@ export const trailThrough = service => [...serviceTrail(service), [service.servi
 
 /** Shows why a search by address has found a row. @param {{addresses?: string[]}} [row] */
 export const foundAddresses = row => row?.addresses?.map(each => html`<div class="address">${each}</div>`);
+
+/** @param {{serving: number, unhealthy: number, disabled: number}} instances */
+function healthBar({serving, unhealthy, disabled}) {
+  const label = t('healthOf', serving, unhealthy, disabled);
+  // The content policy forbids the style attribute, but not the property.
+  /** @param {string} tone @param {number} share */
+  const part = (tone, share) => (share ? html`<i class=${tone} .style=${`flex-grow: ${share}`}></i>` : nothing);
+  return html`<span class="health" role="img" aria-label=${label} title=${label}
+    >${part('good', serving)}${part('bad', unhealthy)}${part('plain', disabled)}</span
+  >`;
+}

@@ -9,14 +9,11 @@ import {namespaceName, namespaces} from '../namespaces.js';
 import {announce} from '../outcome.js';
 import {anyIn, may, mayAny, writablePlace} from '../rights.js';
 import {link} from '../route.js';
-import {t} from '../text.js';
+import {percent, t} from '../text.js';
 import {card, failed, icon, permission, writeButton} from '../ui.js';
 import {editedMetadata, metadata, metadataField, metadataParam} from './metadata.js';
 
 const PATH = 'admin/ns/service';
-
-/** Returns nothing for a threshold that is off. @param {number} [share] */
-export const percent = (share = -1) => (share < 0 ? '' : String(Number((share * 100).toPrecision(7))));
 
 /** @param {string} [percentage] */
 const thresholdEffect = percentage => (percentage ? t('thresholdEffect', percentage) : t('noThresholdEffect'));

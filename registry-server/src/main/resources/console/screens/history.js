@@ -2,9 +2,10 @@
 import {serverNow} from '../clock.js';
 import {html, nothing} from '../lit.js';
 import {connection, once, watch} from '../live.js';
-import {clientName, synonyms} from '../parts/calls.js';
+import {clientName} from '../parts/calls.js';
 import {audit, eventTable} from '../parts/events.js';
 import {trailThrough} from '../parts/service-frame.js';
+import {synonyms} from '../parts/synonyms.js';
 import {onlyVisible} from '../rights.js';
 import {chosenAddress, chosenService, here, route} from '../route.js';
 import {localTime, t, term, time} from '../text.js';
