@@ -19,6 +19,7 @@ import io.registry.api.select.WeightedChoice;
 import io.registry.client.cache.Selected;
 import io.registry.client.cache.ServiceView;
 import io.registry.client.redo.Failures;
+import io.registry.client.runtime.ClientLoop;
 import io.registry.client.runtime.Outcome;
 import io.registry.proto.payload.AwaitSubscribersRequest;
 import java.time.Duration;
@@ -246,15 +247,28 @@ final class DefaultNamingService implements NamingService {
         Executor executor = listener.executor();
         return calls.start(() -> {
             ServiceView view = core.cache().view(service);
-            List<Instance> known = view == null ? null : view.instances();
+            boolean fromDisk = view != null && !view.fromServer();
+            List<Instance> known = view == null || fromDisk ? null : view.instances();
             boolean added = core.notifier().add(this, service, selector, listener, executor, known);
+            ClientLoop.Timer waiting = fromDisk ? core.outage().whenOn(() -> offerFromDisk(service)) : () -> {};
             return Outcome.after(core.follow(this, service), (nothing, failure) -> {
-                // Keep an earlier subscription of this listener: its caller was not told of a rejection.
-                if (added && Failures.isRefusal(failure)) {
+                waiting.cancel();
+                if (!Failures.isRefusal(failure)) {
+                    offerFromDisk(service);
+                } else if (added) {
+                    // Keep an earlier subscription of this listener: its caller was not told of a rejection.
                     dropListener(service, selector, listener);
                 }
             });
         });
+    }
+
+    /** A list from disk may have only providers that have stopped, so listeners get it only if no server answers. */
+    private void offerFromDisk(ServiceKey service) {
+        ServiceView view = core.cache().view(service);
+        if (view != null && !view.fromServer()) {
+            core.notifier().changed(service, view.instances());
+        }
     }
 
     @Override

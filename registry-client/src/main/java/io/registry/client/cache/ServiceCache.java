@@ -188,7 +188,7 @@ public final class ServiceCache implements KnownHosts {
                 && deferredRemovals.put(key, new DeferredRemoval(source, service, onPurpose, unconfirmed)) == null) {
             log.debug("retaining instances not yet confirmed: service={} instances={}", key, unconfirmed.size());
         }
-        ServiceView same = before != null && before.hosts() == hosts ? before : null;
+        ServiceView same = before != null && before.fromServer() && before.hosts() == hosts ? before : null;
         ServiceView view =
                 new ServiceView(info(key, service, hosts), hosts, source, same == null ? null : same.selected());
         views.put(key, view);
