@@ -24,6 +24,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -238,6 +240,15 @@ public final class OverrideOperator {
     CompletionStage<Boolean> drop(ServiceKey service, List<OverrideTarget> targets) {
         return log.propose(new NamingCommand.DropOverrides(service, targets))
                 .thenApply(result -> result == CommandResult.DONE);
+    }
+
+    /** Returns the unexpired override that a call for this target would replace. */
+    public Optional<InstanceOverride> of(ServiceKey service, OverrideTarget target) {
+        Map<OverrideTarget, InstanceOverride> live = live(service).overrides();
+        return stored(service, target).stream()
+                .map(live::get)
+                .filter(Objects::nonNull)
+                .findFirst();
     }
 
     /** Returns a service's unexpired overrides, in order. */

@@ -122,15 +122,7 @@ final class OverrideRoutes {
 
     /** A call replaces the whole override, so only the one before tells whether it disables or enables. */
     private Optional<InstanceOverride> present(Params params) {
-        List<OverrideOperator.Entry> all = overrides.of(params.get(ServiceNames.SERVICE));
-        OverrideTarget target = params.get(TARGET);
-        return all.stream()
-                .filter(each -> each.target().scope() == target.scope()
-                        && each.target().port() == target.port()
-                        && each.target().cluster().equals(target.cluster())
-                        && Spellings.same(each.target().ip(), target.ip()))
-                .map(OverrideOperator.Entry::override)
-                .findFirst();
+        return overrides.of(params.get(ServiceNames.SERVICE), params.get(TARGET));
     }
 
     private static long enabledExpiry(Params params, long now, long ofRest) {
