@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -128,13 +129,13 @@ final class CheckTrial {
         CheckRules rules = local.store().state().checks();
         Map<ServiceKey, Integer> counts = new HashMap<>();
         List<Candidate> all = new ArrayList<>();
-        marks.forEachOwned(owned -> {
+        Predicate<ServiceKey> covered = Traffic.isDefault(scope)
+                ? service -> service.namespace().equals(scope.namespace())
+                        && !rules.byScope().containsKey(service)
+                : scope::equals;
+        marks.forEachOwned(covered, owned -> {
             ServiceKey service = owned.service();
-            boolean covered = Traffic.isDefault(scope)
-                    ? service.namespace().equals(scope.namespace())
-                            && !rules.byScope().containsKey(service)
-                    : service.equals(scope);
-            for (Instance instance : covered ? owned.instances() : List.<Instance>of()) {
+            for (Instance instance : owned.instances()) {
                 HealthProbe.Target target = EphemeralTargets.of(query.rule(), service, instance);
                 if (target != null) {
                     all.add(new Candidate(service, instance, target, counts.merge(service, 1, Integer::sum)));

@@ -16,6 +16,7 @@ import io.registry.server.core.client.MirrorIds;
 import io.registry.server.core.client.Publication;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.event.RegistryLoop;
+import io.registry.server.core.model.naming.CheckRules;
 import io.registry.server.core.model.naming.Sickness;
 import io.registry.server.core.persistent.PersistentStore;
 import java.time.Duration;
@@ -26,6 +27,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +37,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A registration takes over the mark of its address, whichever client and member had it, so that only a check cures an
  * instance. A mark is therefore remembered for a minute after its client was lost, but not after a deregistration.
  *
- * <p><b>Cost</b>: a lookup for each change while no check is stored. A change of the checks visits all records.
+ * <p><b>Cost</b>: a lookup for each change while no check is stored. A change of the checks visits the names of all
+ * services in all records, and tells only of those whose rule has changed.
  *
  * <p><b>Threading</b>: on the loop.
  */
@@ -69,7 +72,7 @@ public final class CheckMarks implements DistroListener<ServiceKey, ClientData>,
     private final Map<Address, Mark> marks = new HashMap<>();
 
     private Consumer<Owned> listener = owned -> {};
-    private boolean anyChecks;
+    private CheckRules rules = CheckRules.NONE;
 
     public CheckMarks(
             NodeId self, RegistryLoop loop, DistroProtocol<ServiceKey, ClientData> distro, PersistentStore store) {
@@ -80,18 +83,22 @@ public final class CheckMarks implements DistroListener<ServiceKey, ClientData>,
     }
 
     /**
-     * Sets who is told what this member owns: everything when the checks change, and then each change that may concern
-     * them. It must not block. Call before the first turn.
+     * Sets who is told what this member owns: the services whose rule has changed, and then each change that may concern
+     * the checks. It must not block. Call before the first turn.
      */
     public void listen(Consumer<Owned> told) {
         listener = told;
     }
 
-    /** Visits all that this member owns. */
-    public void forEachOwned(Consumer<Owned> each) {
+    /** Visits what this member owns in some services. */
+    public void forEachOwned(Predicate<ServiceKey> wanted, Consumer<Owned> each) {
         distro.forEachRecord(record -> {
             if (distro.owns(record.client())) {
-                services(record).forEach(service -> each.accept(owned(record.client(), service)));
+                for (ServiceKey service : services(record)) {
+                    if (wanted.test(service)) {
+                        each.accept(owned(record.client(), service));
+                    }
+                }
             }
         });
     }
@@ -139,8 +146,9 @@ public final class CheckMarks implements DistroListener<ServiceKey, ClientData>,
     @Override
     public void accept(RegistryEvent event) {
         if (event instanceof RegistryEvent.ChecksChanged) {
-            anyChecks = !store.state().checks().byScope().isEmpty();
-            forEachOwned(listener);
+            CheckRules before = rules;
+            rules = store.state().checks();
+            forEachOwned(service -> !before.inForce(service).equals(rules.inForce(service)), listener);
         }
     }
 
@@ -167,7 +175,8 @@ public final class CheckMarks implements DistroListener<ServiceKey, ClientData>,
 
     /** A record that could not be written when the last check was removed still has a mark to lift. */
     private void tell(ClientId client, ServiceKey service) {
-        if (anyChecks || !reasons(distro.record(client), service).isEmpty()) {
+        if (!rules.byScope().isEmpty()
+                || !reasons(distro.record(client), service).isEmpty()) {
             listener.accept(owned(client, service));
         }
     }
