@@ -63,12 +63,16 @@ final class KeyComparison {
         keys.removeIf(key -> Objects.equals(one.get(key), other.get(key)));
         Masks masks = showSecrets ? Masks.NONE : Masks.SCREEN;
         String names = name.dataId() + " " + otherName.dataId();
+        Set<String> differing = keys.stream()
+                .flatMap(key -> Stream.of(one.get(key), other.get(key)))
+                .filter(value -> value != null && value.length() >= SECRET_CHARS_MIN)
+                .collect(Collectors.toSet());
         // An alias of YAML gives a secret another key.
         Set<String> secrets = Stream.of(one, other)
                 .flatMap(values -> values.keySet().stream()
-                        .filter(key -> masked(masks, "", values, key).equals(Masks.MASK))
+                        .filter(key -> differing.contains(values.get(key))
+                                && masked(masks, "", values, key).equals(Masks.MASK))
                         .map(values::get))
-                .filter(value -> value.length() >= SECRET_CHARS_MIN)
                 .collect(Collectors.toSet());
         boolean properties = Syntax.of(here.type(), name.dataId()) == Syntax.PROPERTIES
                 || Syntax.of(there.type(), otherName.dataId()) == Syntax.PROPERTIES;
