@@ -40,7 +40,7 @@ final class Masker {
 
     private static final Pattern SPACE = Pattern.compile("[\\s\\uFEFF]*+");
     private static final Pattern DASHES = Pattern.compile("(?:-(?:--)?+(?:[ \\t]++|(?![^\\r\\n])))*+");
-    private static final Pattern REST_OF_LINE = Pattern.compile("(?:\\\\(?:\\r\\n?|\\n)|[^\\r\\n])*+");
+    private static final Pattern REST_OF_LINE = Pattern.compile("(?:[^\\r\\n\\\\]++|\\\\(?:\\r\\n?|\\n)?)*+");
     private static final Pattern SECTION = Pattern.compile("\\[++(\\p{L}[\\w.-]*+)]++[ \\t]*+(?![^\\r\\n#])");
     private static final Pattern COMMENT = Pattern.compile("#([^\\r\\n]*+)");
     private static final Pattern ANCHORS = Pattern.compile("(?:[&!]\\S*+[ \\t]*+)*+");

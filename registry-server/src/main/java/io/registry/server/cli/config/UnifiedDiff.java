@@ -28,11 +28,14 @@ final class UnifiedDiff {
 
     private static final int SPREAD_CHARS_MAX = 256 << 10;
 
-    private static final JsonMapper JSON = JsonMapper.builder()
-            .enable(
-                    DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS,
-                    DeserializationFeature.FAIL_ON_READING_DUP_TREE_KEY)
-            .build();
+    /** A mapper takes a tenth of a second to build, and few contents need it. */
+    private static final class OneLine {
+        static final JsonMapper JSON = JsonMapper.builder()
+                .enable(
+                        DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS,
+                        DeserializationFeature.FAIL_ON_READING_DUP_TREE_KEY)
+                .build();
+    }
 
     private UnifiedDiff() {}
 
@@ -49,9 +52,9 @@ final class UnifiedDiff {
     private static String spread(String text) {
         try {
             return text.length() <= SPREAD_CHARS_MAX
-                            && text.lines().count() == 1
                             && (text.startsWith("{") || text.startsWith("["))
-                    ? JSON.readTree(text).toPrettyString() + "\n"
+                            && text.lines().count() == 1
+                    ? OneLine.JSON.readTree(text).toPrettyString() + "\n"
                     : text;
         } catch (JacksonException e) {
             return text;
@@ -61,7 +64,7 @@ final class UnifiedDiff {
     private static String diff(ConfigKey key, String before, String after, Masks masks) {
         String name = Entry.name(key);
         List<String> plain = lines(before);
-        List<String> from = new ArrayList<>(lines(masks.content(key.dataId(), before)));
+        List<String> from = lines(masks.content(key.dataId(), before));
         List<String> to = lines(masks.content(key.dataId(), after));
         Patch<String> shown = new Patch<>();
         int row = 0;
@@ -109,7 +112,13 @@ final class UnifiedDiff {
 
     /** Each keeps its line ending. */
     private static List<String> lines(String text) {
-        return text.isEmpty() ? List.of() : List.of(text.split("(?<=\n)"));
+        List<String> lines = new ArrayList<>();
+        for (int start = 0, end; start < text.length(); start = end) {
+            int feed = text.indexOf('\n', start);
+            end = feed < 0 ? text.length() : feed + 1;
+            lines.add(text.substring(start, end));
+        }
+        return lines;
     }
 
     private static Patch<String> patch(List<String> from, List<String> to) {
