@@ -13,7 +13,6 @@ import io.registry.server.core.command.CheckMarks.Owned;
 import io.registry.server.core.member.Problem;
 import io.registry.server.core.member.Problem.Severity;
 import io.registry.server.core.member.Reason;
-import io.registry.server.core.model.naming.CheckRule;
 import io.registry.server.core.model.naming.CheckRules;
 import io.registry.server.core.model.naming.Sickness;
 import io.registry.server.core.model.naming.Traffic;
@@ -133,10 +132,9 @@ final class EphemeralChecks implements Consumer<Owned> {
     /** Starts and stops checks to match a publication. */
     private void reconcile(Owned owned) {
         Publisher publisher = new Publisher(owned.client(), owned.service());
-        CheckRule rule = local.store().state().checks().inForce(owned.service());
         List<Watched> now = new ArrayList<>();
         for (Instance instance : owned.instances()) {
-            HealthProbe.Target target = EphemeralTargets.of(rule, owned.service(), instance);
+            HealthProbe.Target target = EphemeralTargets.of(owned.rule(), owned.service(), instance);
             String mark = Sickness.Kind.CHECK.reasonOf(instance);
             if (target != null) {
                 Check check = checks.computeIfAbsent(new Id(owned.client(), target), id -> begin(id, mark));

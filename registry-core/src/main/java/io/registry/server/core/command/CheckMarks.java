@@ -16,6 +16,7 @@ import io.registry.server.core.client.MirrorIds;
 import io.registry.server.core.client.Publication;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.event.RegistryLoop;
+import io.registry.server.core.model.naming.CheckRule;
 import io.registry.server.core.model.naming.CheckRules;
 import io.registry.server.core.model.naming.Sickness;
 import io.registry.server.core.persistent.PersistentStore;
@@ -47,8 +48,12 @@ public final class CheckMarks implements DistroListener<ServiceKey, ClientData>,
     /** As long as a client may take to reconnect. */
     private static final Duration REMEMBERED = Duration.ofSeconds(60);
 
-    /** What a client has registered in a service, marks included; no instances if this member owns none there. */
-    public record Owned(ClientId client, ServiceKey service, List<Instance> instances) {}
+    /**
+     * What a client has registered in a service, marks included; no instances if this member owns none there.
+     *
+     * @param rule the one whose next change will be told; the store may be ahead of it
+     */
+    public record Owned(ClientId client, ServiceKey service, CheckRule rule, List<Instance> instances) {}
 
     private record Address(ServiceKey service, InstanceKey instance) {}
 
@@ -223,6 +228,7 @@ public final class CheckMarks implements DistroListener<ServiceKey, ClientData>,
         return new Owned(
                 client,
                 service,
+                rules.inForce(service),
                 publication == null
                         ? List.of()
                         : publication.instances().stream()
