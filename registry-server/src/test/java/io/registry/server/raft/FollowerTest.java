@@ -12,6 +12,7 @@ import io.registry.server.raft.GroupFixture.Node;
 import io.registry.server.raft.port.RaftPortClient;
 import io.registry.server.raft.port.RaftPortMessages;
 import io.registry.server.raft.port.RaftPortServer;
+import io.registry.server.raft.port.Refusal;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.SteadyWriter;
 import io.registry.server.testkit.SteadyWriter.Outcome;
@@ -23,9 +24,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
@@ -224,13 +227,13 @@ class FollowerTest {
                 GroupFixture.SECRET, null, GroupFixture.blankNode(), onlyFirstChunks, threads, System::nanoTime)) {
             port.open(fourth.listen());
 
-            assertThat(threads.submit(() -> {
-                        leader.log().member().reconfigure(four);
-                        return four;
-                    }))
-                    .failsWithin(SOON)
-                    .withThrowableThat()
-                    .withMessageContaining("has made no progress");
+            // The large writes, or any stall of this JVM, can end the leader's term. Its successor is then asked.
+            Await.until("a leader outlasts the addition", SOON, () -> {
+                transfers.set(0);
+                return Stream.of(leader, other, follower)
+                        .filter(node -> node.log().leads() && hasSnapshot(node))
+                        .anyMatch(node -> givesUpAdding(node, four, threads));
+            });
         } finally {
             threads.shutdownNow();
         }
@@ -238,11 +241,31 @@ class FollowerTest {
         return transfers.get();
     }
 
+    /** Returns false if the node has lost its leadership meanwhile. */
+    private static boolean givesUpAdding(Node node, List<ClusterMember> members, ExecutorService threads) {
+        Throwable failure = assertThat(threads.submit(() -> {
+                    node.log().member().reconfigure(members);
+                    return members;
+                }))
+                .failsWithin(SOON)
+                .withThrowableOfType(ExecutionException.class)
+                .actual();
+        if (Refusal.unknown().getMessage().equals(Refusal.root(failure).getMessage())) {
+            return false;
+        }
+        assertThat(failure).hasMessageContaining("has made no progress");
+        return true;
+    }
+
+    private static boolean hasSnapshot(Node node) {
+        return node.log().member().machine().getLatestSnapshot() != null;
+    }
+
     private void writeASnapshotOfSeveralChunks() {
         for (int version = 0; version < 40; version++) {
             leader.fixture().insist(LogFixture.text("big" + version % 5, 900_000, version));
         }
-        Await.until("a snapshot", SOON, () -> leader.log().member().machine().getLatestSnapshot() != null);
+        Await.until("a snapshot", SOON, () -> hasSnapshot(leader));
     }
 
     @Test
