@@ -245,21 +245,29 @@ final class DefaultNamingService implements NamingService {
     private CompletableFuture<Void> addListener(
             ServiceKey service, InstanceSelector selector, ServiceListener listener) {
         Executor executor = listener.executor();
-        return calls.start(() -> {
-            ServiceView view = core.cache().view(service);
-            boolean fromDisk = view != null && !view.fromServer();
-            List<Instance> known = view == null || fromDisk ? null : view.instances();
-            boolean added = core.notifier().add(this, service, selector, listener, executor, known);
-            ClientLoop.Timer waiting = fromDisk ? core.outage().whenOn(() -> offerFromDisk(service)) : () -> {};
-            return Outcome.after(core.follow(this, service), (nothing, failure) -> {
-                waiting.cancel();
-                if (!Failures.isRefusal(failure)) {
-                    offerFromDisk(service);
-                } else if (added) {
-                    // Keep an earlier subscription of this listener: its caller was not told of a rejection.
-                    dropListener(service, selector, listener);
-                }
-            });
+        return Outcome.after(calls.start(() -> follow(service, selector, listener, executor)), (nothing, failure) -> {
+            if (failure instanceof RegistryException known && known.code() == ErrorCode.UNREACHABLE) {
+                core.loop().execute(core.outage()::begin);
+            }
+        });
+    }
+
+    private CompletableFuture<Void> follow(
+            ServiceKey service, InstanceSelector selector, ServiceListener listener, @Nullable Executor executor) {
+        ServiceView view = core.cache().view(service);
+        // A list that lookups return is in use, so a listener must hear when it is replaced.
+        boolean withheld = view != null && !view.fromServer() && !lookups.hasServed(service);
+        List<Instance> known = view == null || withheld ? null : view.instances();
+        boolean added = core.notifier().add(this, service, selector, listener, executor, known);
+        ClientLoop.Timer waiting = withheld ? core.outage().whenOn(() -> offerFromDisk(service)) : () -> {};
+        return Outcome.after(core.follow(this, service), (nothing, failure) -> {
+            waiting.cancel();
+            if (!Failures.isRefusal(failure)) {
+                offerFromDisk(service);
+            } else if (added) {
+                // Keep an earlier subscription of this listener: its caller was not told of a rejection.
+                dropListener(service, selector, listener);
+            }
         });
     }
 

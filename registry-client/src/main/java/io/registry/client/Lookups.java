@@ -89,8 +89,7 @@ final class Lookups {
         if (view == null) {
             return null;
         }
-        Lookup known = lookups.get(service);
-        if (known != null && known.served) {
+        if (hasServed(service)) {
             return view.instances();
         }
         if (!view.fromServer() && !core.outage().isOn()) {
@@ -100,6 +99,12 @@ final class Lookups {
         lookup.served = true;
         Outcome.ignore(attempt(service, lookup));
         return view.instances();
+    }
+
+    /** Returns whether a caller has received a service's list. */
+    boolean hasServed(ServiceKey service) {
+        Lookup known = lookups.get(service);
+        return known != null && known.served;
     }
 
     private Lookup lookup(ServiceKey service) {

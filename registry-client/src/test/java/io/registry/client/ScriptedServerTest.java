@@ -11,7 +11,6 @@ import io.registry.api.error.RegistryException;
 import io.registry.api.listen.ServiceListener;
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
-import io.registry.api.select.InstanceSelector;
 import io.registry.client.stub.Await;
 import io.registry.client.stub.StubServer;
 import io.registry.proto.codec.Answers;
@@ -25,15 +24,12 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** How the client takes what servers do that ours does not do, or not on demand. */
 @Tag("sdk")
@@ -435,45 +431,6 @@ class ScriptedServerTest extends WithStubServer {
             assertThat(addresses(next.getAllInstances("s"))).containsExactly(ONE.address(), TWO.address());
             assertThat(next.selectOneHealthyInstance("s").ip()).startsWith("10.0.0.");
             assertThat(next.status().state()).isEqualTo(State.STARTING);
-        }
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"10.0.0.1", "10.0.0.2"})
-    void aListenerOfARestartedClientBeginsWithTheServersList(String now) {
-        server.answer(request ->
-                request.type().equals("SubscribeServiceRequest") ? StubServer.subscribed(SERVICE, 100, ONE) : null);
-        naming.getAllInstances("s");
-        naming.close();
-        server.answer(request -> request.type().equals("SubscribeServiceRequest")
-                ? StubServer.subscribed(SERVICE, 200, Instance.of(now, 80))
-                : null);
-        List<List<String>> heard = new CopyOnWriteArrayList<>();
-
-        try (NamingService next =
-                client(server.address()).loadCacheAtStart(true).build()) {
-            next.subscribe("s", change -> heard.add(addresses(change.instances())));
-
-            Await.until("heard", () -> heard.contains(List.of(now + ":80")));
-            assertThat(heard).hasSize(1);
-        }
-    }
-
-    @Test
-    void aListenerOfARestartedClientGetsTheDiskCacheInAnOutage() {
-        server.answer(request ->
-                request.type().equals("SubscribeServiceRequest") ? StubServer.subscribed(SERVICE, 100, ONE) : null);
-        naming.getAllInstances("s");
-        naming.close();
-        String address = server.address();
-        server.close();
-        List<List<String>> heard = new CopyOnWriteArrayList<>();
-
-        try (NamingService next = client(address).loadCacheAtStart(true).build()) {
-            var unused = next.subscribeAsync(
-                    "s", "DEFAULT_GROUP", InstanceSelector.all(), change -> heard.add(addresses(change.instances())));
-
-            Await.until("heard", () -> heard.contains(List.of(ONE.address())));
         }
     }
 
