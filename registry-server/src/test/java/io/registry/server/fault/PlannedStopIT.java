@@ -32,11 +32,14 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>The writers make up to 240 writes a second around a stop, and a tenth of that while a member starts; a failure counts
  * at either rate. All members share one machine here, so a starting JVM takes the processor from the two that serve. The
- * promise excludes members that are starved of CPU.
+ * promise excludes members that are starved of CPU, so no other test runs beside this one.
  */
 @Tag("restarts")
+@Tag("long")
+@Tag("alone")
 class PlannedStopIT {
 
+    private static final int ROUNDS = 5;
     private static final String ENTRIES = "/v1/cs/configs?group=stop";
 
     private final int port = Ports.free();
@@ -60,17 +63,6 @@ class PlannedStopIT {
 
     @Test
     void aRollingRestartFailsNoWrite() {
-        restartUnderWrites(1);
-    }
-
-    @Test
-    @Tag("long")
-    @Tag("alone")
-    void fiveRollingRestartsFailNoWrite() {
-        restartUnderWrites(5);
-    }
-
-    private void restartUnderWrites(int rounds) {
         Http proxied = Http.at("http://127.0.0.1:" + port + "/nacos");
 
         try (ConfigService client =
@@ -81,7 +73,7 @@ class PlannedStopIT {
                         "Java client", n -> client.publishConfig("sdk-" + n, "stop", "text", "text"))) {
             List<SteadyWrites> groups = List.of(direct, haproxy, sdk);
             groups.forEach(SteadyWrites::start);
-            for (int round = 0; round < rounds; round++) {
+            for (int round = 0; round < ROUNDS; round++) {
                 List<TestServer> left = new ArrayList<>(cluster.nodes());
                 while (!left.isEmpty()) {
                     TestServer leader = cluster.leader();
