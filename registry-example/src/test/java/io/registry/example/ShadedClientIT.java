@@ -67,6 +67,7 @@ class ShadedClientIT {
     }
 
     @Test
+    @Tag("long")
     void theStarterWorksBesideTheNewestGrpc(@TempDir Path directory) throws Exception {
         String newest = GrpcUtil.IMPLEMENTATION_VERSION;
         String classPath = MavenProject.classPath(directory, STARTER + SHADED + grpc(newest));

@@ -115,6 +115,7 @@ class FaultSwitchIT {
     }
 
     @Test
+    @Tag("long")
     void aCrashIsNoticedAndHealsAndImpossibleFaultsAreReported() {
         long before = registry.pid();
         assertThatThrownBy(registry::start)

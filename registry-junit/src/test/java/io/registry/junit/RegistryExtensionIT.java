@@ -66,6 +66,7 @@ class RegistryExtensionIT {
 
     /** Of classes that run at once: JUnit calls afterAll for the first as well, though it has no registry. */
     @Test
+    @Tag("long")
     void aFailedStartEndsNoOtherRegistry() {
         try (RegistryExtension shared = RegistryExtension.create()) {
             String jar = System.getProperty(ServerJar.PROPERTY);

@@ -84,6 +84,7 @@ class RegistryIT {
 
     /** An aborted build leaves no time to stop anything. */
     @Test
+    @Tag("long")
     void theServerEndsWithTheProcessThatIsKilled() throws IOException {
         Process tests = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),

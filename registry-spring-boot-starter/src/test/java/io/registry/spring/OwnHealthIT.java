@@ -195,6 +195,7 @@ class OwnHealthIT {
     }
 
     @Test
+    @Tag("long")
     void theStartupProbeFailsUntilTheFirstRegistrationAndASicknessSurvivesARestart() {
         try (Registry registry = Registry.started()) {
             registry.stop();

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * own, since its libraries would configure themselves in every other test.
  */
 @Tag("spring")
+@Tag("long")
 class RealBeansIT {
 
     private static final Path SOURCES = Path.of("src", "test", "resources", "application");
@@ -70,7 +71,6 @@ class RealBeansIT {
     }
 
     @Test
-    @Tag("long")
     void theOldestSpringRunsWithTheValuesOfAFreshStartOrNamesTheBean() throws Exception {
         check(SpringVersion.OLDEST);
     }

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Providers and a consumer with Spring Boot's starters for gRPC. They run in another process, which has those. */
 @Tag("spring")
+@Tag("long")
 class SpringGrpcIT {
 
     private static final Path SOURCE = Path.of("src", "test", "resources", "application", "GrpcDeployment.java");

@@ -170,6 +170,7 @@ class SpringVersionsIT {
     }
 
     @Test
+    @Tag("long")
     void anOlderSpringBootIsNamed(@TempDir Path directory) throws Exception {
         Path output = directory.resolve("output");
         Process application = SpringVersion.java(

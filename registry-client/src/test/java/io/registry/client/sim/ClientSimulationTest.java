@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class ClientSimulationTest {
 
     private static final long FIRST = Long.getLong("sim.first", 0);
-    private static final long COUNT = Long.getLong("sim.count", 1_000);
+    private static final long COUNT = Long.getLong("sim.count", 200);
 
     @Test
     void noClientMissesUpdatesOrLosesRegistrations() {

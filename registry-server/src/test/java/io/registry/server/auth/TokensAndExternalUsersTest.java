@@ -17,9 +17,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** API tokens and external users, on a virtual clock. */
+@Tag("access")
 class TokensAndExternalUsersTest {
 
     private final AtomicLong now = new AtomicLong(1_800_000_000_000L);
@@ -87,6 +89,7 @@ class TokensAndExternalUsersTest {
     }
 
     @Test
+    @Tag("long")
     void theExpiredTokensOfOtherUsersMakeRoomToo() {
         for (int i = 0; i < 10_000; i++) {
             String user = "u" + i / 100;

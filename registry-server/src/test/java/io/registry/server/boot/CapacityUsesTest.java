@@ -237,6 +237,7 @@ class CapacityUsesTest {
     }
 
     @Test
+    @Tag("long")
     void tokens() {
         stored(i -> user("u" + i)).add(0, 200);
 

@@ -46,6 +46,7 @@ class PlaceholderSecretsTest {
     }
 
     @Test
+    @Tag("long")
     void aPasswordThatIsThePlaceholderAlreadyStopsTheStartUntilItIsReset() {
         try (TestServer server = TestServer.start()) {
             changePassword(server.http(), PLACEHOLDER);

@@ -85,6 +85,7 @@ class RegistryNodeTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1000})
+    @Tag("long")
     void aStartThatFindsAPortTakenReleasesTheRestAndLosesNothing(int offset) throws IOException {
         try (TestServer node = TestServer.start()) {
             send(node, "POST", INSTANCE + "ephemeral");
@@ -103,6 +104,7 @@ class RegistryNodeTest {
     }
 
     @Test
+    @Tag("long")
     void aStartThatFailsBeforeReplicationKeepsTheSnapshot() throws IOException {
         try (TestCluster cluster = TestCluster.start(2)) {
             TestServer node = cluster.node(0);

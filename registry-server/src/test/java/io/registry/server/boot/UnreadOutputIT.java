@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The server's output goes through a pipe to a reader that can hang, as a container runtime or a log shipper does. */
 @Tag("limits")
+@Tag("long")
 class UnreadOutputIT {
 
     private static final Duration SOON = Duration.ofSeconds(30);
@@ -167,7 +168,6 @@ class UnreadOutputIT {
     }
 
     @Test
-    @Tag("long")
     void aFatalErrorEndsTheProcessAlthoughTheReaderHangs() throws IOException {
         Path built = Path.of(System.getProperty("tests.jar", "target/registry-server.jar"));
         Path jar = Files.copy(built, directory.resolve("registry-server.jar"));

@@ -765,6 +765,7 @@ class ConfigCommandsTest {
     }
 
     @Test
+    @Tag("long")
     void theNumberOfCallsDoesNotFollowTheFiles(@TempDir Path pulled) throws IOException {
         AtomicInteger calls = new AtomicInteger();
         try (Stub counting = new Stub(exchange -> {

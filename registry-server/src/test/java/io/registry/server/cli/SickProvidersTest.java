@@ -123,6 +123,7 @@ class SickProvidersTest {
     }
 
     @Test
+    @Tag("long")
     void oneConsumerRaisesAWarningOnlyIfNoMemberHasAnother() {
         register(0);
         try (NamingClient lone = NamingClient.on(CLUSTER.node(1).port()).group(GROUP)) {

@@ -36,6 +36,7 @@ class DrainVerdictIT {
     private static final TestServer SERVER = TestServer.fork();
 
     @Test
+    @Tag("long")
     void justAfterARestartBothWaitForAConsumerThatHasNotReconnected(@TempDir Path cache) throws InterruptedException {
         for (String ip : List.of(DRAINED, OTHER)) {
             SERVER.http()

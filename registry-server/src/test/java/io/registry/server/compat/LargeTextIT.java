@@ -35,6 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** A large text reaches all its listeners on a heap of 512 MB. Prints the time and CPU for the manual. */
 @Tag("limits")
+@Tag("long")
 class LargeTextIT {
 
     private static final Duration SOON = Duration.ofMinutes(2);
@@ -77,7 +78,6 @@ class LargeTextIT {
 
     @ParameterizedTest
     @CsvSource({"G1, false", "Serial, false", "G1, true"})
-    @Tag("long")
     void aThousandListenersGetTheText(String collector, boolean gzip) throws IOException {
         try (TestServer server = TestServer.prepare(Ports.free(), 512, "-XX:+Use" + collector + "GC")) {
             startWithListeners(server, 997, gzip);

@@ -211,6 +211,7 @@ class ProxiesIT {
 
     /** The inner nginx takes away the header that turns buffering off. */
     @Test
+    @Tag("long")
     void theConsoleWorksBehindTwoBareProxiesWithAPrefixAndALogin() throws IOException {
         Files.writeString(directory.resolve("users"), "gate:{PLAIN}keeper\n");
         nginx("""

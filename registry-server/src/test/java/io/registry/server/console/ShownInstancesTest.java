@@ -64,6 +64,7 @@ class ShownInstancesTest {
     }
 
     @Test
+    @Tag("long")
     void aMoveShowsEachRealRemovalOnceForAllMembers() {
         try (TestCluster cluster = TestCluster.start(3, OPTIONS)) {
             List<AdminApi> members = cluster.nodes().stream().map(AdminApi::of).toList();

@@ -78,6 +78,7 @@ class StalledDiskIT {
 
     /** The leader repeats the entry, which the follower has in its memory, and in its file when it reopens the log. */
     @Test
+    @Tag("long")
     void aFollowerWhoseSyncFailsDoesNotCountForTheMajority() {
         try (TestCluster cluster = cluster()) {
             TestServer leader = cluster.leader();

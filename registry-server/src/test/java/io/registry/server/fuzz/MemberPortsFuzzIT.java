@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
  * {@code -Dtests.fuzz.seed=} runs from a seed, {@code -Dtests.fuzz.seeds=} sets how many the long form takes.
  */
 @Tag("fuzzing")
+@Tag("long")
 class MemberPortsFuzzIT {
 
     private static final int CALLS_PER_SEED = 300;
@@ -58,13 +59,11 @@ class MemberPortsFuzzIT {
     }
 
     @Test
-    @Tag("long")
     void unauthenticatedCallersGetNothingInALongRun() throws Exception {
         run(Long.getLong("tests.fuzz.seed", 1000), Soak.count("tests.fuzz.seeds", 5, 20));
     }
 
     @Test
-    @Tag("long")
     void silentUnauthenticatedConnectionsAreClosedAndKeepNoMemberOut() throws Exception {
         for (int port : List.of(raftPort(), clusterPort())) {
             List<RawConnection> silent = new ArrayList<>();

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * scenario runs in a JVM with a hosts file and a network namespace of its own, where these ports are free.
  */
 @Tag("sdk")
-@Tag("slow")
+@Tag("long")
 class DefaultPortsTest {
 
     private static final String NAME = "registry.test";

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A new JVM with default timeouts and a tenth of a core does not take its own start for an outage. */
 @Tag("sdk")
+@Tag("long")
 class SdkColdStartIT {
 
     private static final String ENTRY = "cold.properties";

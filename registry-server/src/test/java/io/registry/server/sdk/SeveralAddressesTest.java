@@ -106,6 +106,7 @@ class SeveralAddressesTest {
     }
 
     @Test
+    @Tag("long")
     void theNameIsSentAndVerified() throws IOException, InterruptedException {
         List<String> names = new CopyOnWriteArrayList<>();
         HttpsServer stub = HttpsServer.create(address(SECOND, 0), 0);

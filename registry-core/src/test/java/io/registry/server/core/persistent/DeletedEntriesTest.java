@@ -35,12 +35,13 @@ import org.junit.jupiter.params.provider.ValueSource;
  * the promises of the section "History" in {@code docs/reference/configuration.md}, and those of
  * {@link HistoryShares}.
  *
- * <p>{@code -Dtests.history.seeds} sets the number of random mixes.
+ * <p>{@code -Dtests.history.seeds} sets the number of random mixes in the long test.
  */
 @Tag("configuration")
 class DeletedEntriesTest {
 
     private static final long MEMORY = 600_000;
+    private static final int FIRST_SEEDS = 6;
     private static final String OWN = "G";
     private static final HistoryRules LATEST = HistoryRules.CURRENT;
 
@@ -127,7 +128,18 @@ class DeletedEntriesTest {
     }
 
     static LongStream seeds() {
-        return LongStream.range(0, Long.getLong("tests.history.seeds", 30));
+        return LongStream.range(0, FIRST_SEEDS);
+    }
+
+    static LongStream furtherSeeds() {
+        return LongStream.range(FIRST_SEEDS, Long.getLong("tests.history.seeds", 30));
+    }
+
+    @ParameterizedTest
+    @MethodSource("furtherSeeds")
+    @Tag("long")
+    void furtherMixesKeepThemToo(long seed) throws IOException {
+        everyMixKeepsThePromises(seed);
     }
 
     /** Every second cluster is upgraded from level 12 on the way. The other member loads a snapshot now and then. */

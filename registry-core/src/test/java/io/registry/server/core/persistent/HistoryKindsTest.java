@@ -31,12 +31,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * People can take their changes back, whatever Dubbo writes and whatever was deleted.
  *
- * <p>{@code -Dtests.history.seeds} sets the number of random mixes.
+ * <p>{@code -Dtests.history.seeds} sets the number of random mixes in the long test.
  */
 @Tag("configuration")
 class HistoryKindsTest {
 
     private static final long BOUND = 500_000;
+    private static final int FIRST_SEEDS = 6;
     private static final String OWN = "G";
     private static final HistoryRules LATEST = HistoryRules.CURRENT;
 
@@ -169,7 +170,18 @@ class HistoryKindsTest {
     }
 
     static LongStream seeds() {
-        return LongStream.range(0, Long.getLong("tests.history.seeds", 30));
+        return LongStream.range(0, FIRST_SEEDS);
+    }
+
+    static LongStream furtherSeeds() {
+        return LongStream.range(FIRST_SEEDS, Long.getLong("tests.history.seeds", 30));
+    }
+
+    @ParameterizedTest
+    @MethodSource("furtherSeeds")
+    @Tag("long")
+    void furtherMixesKeepThemToo(long seed) throws IOException {
+        everyMixKeepsThePromisesAndASnapshotEvictsAlike(seed);
     }
 
     /**

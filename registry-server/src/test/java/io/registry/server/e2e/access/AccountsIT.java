@@ -267,6 +267,7 @@ class AccountsIT {
 
     /** A new password for who has lost the old one; a second start with the same setting leaves its tokens as they are. */
     @Test
+    @Tag("long")
     void settingsCanResetTheAdministratorPassword() {
         String next = "--registry.access.admin-password=another-pass-2";
         try (TestServer lost =

@@ -43,6 +43,7 @@ class CertificateRenewalTest {
     }
 
     @Test
+    @Tag("long")
     void whatClientsWouldRefuseIsNotUsed() throws IOException {
         TestCertificates intermediate = authority.intermediate("issuer");
         intermediate.issue("working").copyTo(inUse);
@@ -71,6 +72,7 @@ class CertificateRenewalTest {
 
     /** The server's own address is not among the names, as behind a load balancer. */
     @Test
+    @Tag("long")
     void aRenewalMayChangeNamesButNotAll() {
         authority
                 .issueWith("working", "-ext", "san=dns:a.example.test,dns:b.example.test")

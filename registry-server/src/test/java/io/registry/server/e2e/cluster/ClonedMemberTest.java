@@ -70,6 +70,7 @@ class ClonedMemberTest {
 
     /** The clone has {@code registry.data-dir-moved} at each start, as if it had been left in the settings. */
     @Test
+    @Tag("long")
     void aRefusedCloneStaysRefusedUntilTheMemberIsReallyMoved() throws IOException {
         try (TestCluster cluster = TestCluster.start(3)) {
             TestServer original = cluster.node(2);
@@ -156,6 +157,7 @@ class ClonedMemberTest {
     }
 
     @Test
+    @Tag("long")
     void aMemberMovesWhateverIsAtItsFormerAddress() throws IOException {
         try (TestCluster cluster = TestCluster.start(3)) {
             TestServer first = cluster.node(2);

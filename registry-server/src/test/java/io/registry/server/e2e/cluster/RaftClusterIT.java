@@ -147,6 +147,7 @@ class RaftClusterIT {
     }
 
     @Test
+    @Tag("long")
     void wipedMemberRejoinsAndCountsForTheMajority() {
         try (SteadyWriter writer = SteadyWriter.through(cluster.node(0))) {
             register(cluster.node(0), "blank", 1);

@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * CompletableFuture} runs without an executor.
  */
 @Tag("raft")
+@Tag("long")
 class StartedThreadsIT {
 
     private static final int ROUNDS = 90;

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** The subscriber list of a service across a real cluster. */
 @Tag("replication")
+@Tag("long")
 class SubscribersIT {
 
     private static final Duration SOON = Duration.ofSeconds(20);

@@ -107,6 +107,7 @@ class GrpcHealthIT {
     }
 
     @Test
+    @Tag("long")
     void aMemberServesOnlyWhileItIsReady() {
         try (TestCluster cluster = TestCluster.prepare(2)) {
             TestServer member = cluster.node(0);

@@ -60,6 +60,7 @@ class ServerStartStopIT {
     }
 
     @Test
+    @Tag("long")
     void aStoppingStandaloneServerOnlyClosesTheConnections() {
         try (TestServer server = TestServer.fork();
                 NamingClient client = NamingClient.on(server.port())) {

@@ -41,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("capacity")
+@Tag("long")
 class CapacityIT {
 
     private static final int HEAP_MEGABYTES = 300;
@@ -205,7 +206,6 @@ class CapacityIT {
 
     @Test
     @Order(7)
-    @Tag("long")
     void longPollsAndStreams() {
         clients.open(1_000, RawConnections.POLL);
         clients.open(1_000, RawConnections.STREAM);

@@ -31,6 +31,7 @@ class CapacityProblemsIT {
     private static final String UNDO = "/v3/admin/cs/history/undo";
 
     @Test
+    @Tag("long")
     void aFullStateIsOneProblemOfTheClusterUntilThereIsRoomAgain() {
         try (MockReceiver hook = new MockReceiver("hook", "json");
                 TestCluster cluster = start(hook)) {

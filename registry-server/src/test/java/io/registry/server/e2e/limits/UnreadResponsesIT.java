@@ -97,6 +97,7 @@ class UnreadResponsesIT {
     }
 
     @Test
+    @Tag("long")
     void aWaitingRequestCountsWithItsDecompressedSize() {
         try (TestServer server = TestServer.forkWithHeap(256, "--registry.limits.calls-per-connection=500");
                 ConfigClient bystander = ConfigClient.on(server, "G")) {
@@ -137,6 +138,7 @@ class UnreadResponsesIT {
     }
 
     @Test
+    @Tag("long")
     void aServerWithoutDirectMemoryEnds() {
         try (TestServer server = TestServer.prepare(Ports.free(), 512, "-XX:MaxDirectMemorySize=40m")) {
             server.launch();

@@ -182,6 +182,7 @@ class AwaitRestoreIT {
     }
 
     @Test
+    @Tag("long")
     void theWaitOutlastsAnInterruptedRestoreAndARestart() throws IOException {
         byte[] backup = largeBackup();
         try (TestServer server = TestServer.prepared(true, onLoopback(), List.of(AWAIT))) {
@@ -211,6 +212,7 @@ class AwaitRestoreIT {
     }
 
     @Test
+    @Tag("long")
     void aStartWithoutTheSettingEndsTheWaitForGood() throws IOException {
         try (TestServer waiting = TestServer.prepared(true, onLoopback(), List.of(AWAIT))) {
             killDuringARestore(waiting, largeBackup());
@@ -280,6 +282,7 @@ class AwaitRestoreIT {
     }
 
     @Test
+    @Tag("long")
     void theBackupsOfOneMemberMakeAllWaitButNotOneThatRejoins(@TempDir Path backups) throws IOException {
         try (TestCluster cluster = TestCluster.start(3)) {
             cluster.node(0).http().post(ENTRY + "&content=saved").ok();

@@ -73,6 +73,7 @@ class DataDirectoryIT {
     }
 
     @Test
+    @Tag("long")
     void aCopyIsRefusedAndADirectoryThatWasMovedIsNot() throws IOException {
         server.restart();
         register(2);
