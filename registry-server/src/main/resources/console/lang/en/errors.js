@@ -207,6 +207,7 @@ export default {
   'error.changed-since-set': 'Nothing was undone, because entries have changed since then: {entries}.',
 
   // Warnings of a rollback
+  'error.still-lost': 'The entry is lost. Its listeners keep their content until you publish it.',
   'error.not-healed': 'A Nacos client whose refresh has failed may ignore this change of {entries}.',
   'error.cannot-heal-encrypted': 'No refresh can be forced, because a client has encrypted the content.',
   'error.cannot-heal-format': 'A refresh can be forced only for YAML, properties, JSON and XML.',

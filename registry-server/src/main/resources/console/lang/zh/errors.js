@@ -184,6 +184,7 @@ export default {
   'error.changed-since-set': '未撤销：以下配置此后又被修改过：{entries}。',
 
   // Warnings of a rollback
+  'error.still-lost': '该配置已丢失。在重新发布之前，监听者会保留现有内容。',
   'error.not-healed': '刷新失败的 Nacos 客户端可能会忽略 {entries} 的此次变更。',
   'error.cannot-heal-encrypted': '配置内容已被客户端加密，无法强制刷新。',
   'error.cannot-heal-format': '只有 YAML、properties、JSON 和 XML 格式支持强制刷新。',

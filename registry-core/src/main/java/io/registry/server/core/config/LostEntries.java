@@ -65,9 +65,8 @@ public final class LostEntries {
     /** Returns whether a listener must keep a content that differs from what it would get. If that is news, it is stored. */
     boolean keeps(PersistentState state, ConfigKey key, GrayClient client, String md5) {
         ConfigTexts texts = state.texts(key);
-        boolean inReleaseOfAbsentEntry = texts.plain() == null && texts.pick(client) != null;
         boolean hasCopy = md5.length() == EMPTY_MD5.length() && !md5.equals(EMPTY_MD5);
-        if (inReleaseOfAbsentEntry || !hasCopy || !state.isUnexplained(key, md5)) {
+        if (!hasCopy || !state.isUnexplained(key, md5) || followsRelease(state, texts, client)) {
             return texts.spares(client, md5);
         }
         Losses.Mark known = texts.loss();
@@ -76,6 +75,11 @@ public final class LostEntries {
             storeMarks();
         }
         return true;
+    }
+
+    /** A gray release explains the contents of its own clients only. The others may have an edit that a backup lacks. */
+    private static boolean followsRelease(PersistentState state, ConfigTexts texts, GrayClient client) {
+        return texts.plain() == null ? texts.pick(client) != null : state.isReleasedAnewFor(texts.key(), client);
     }
 
     /** Returns why a read of an entry without a content is refused, or null. "Not found" would make clients erase their copies. */

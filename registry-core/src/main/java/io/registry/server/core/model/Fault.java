@@ -160,6 +160,7 @@ public enum Fault {
     CANNOT_HEAL_ENCRYPTED,
     CANNOT_HEAL_FORMAT,
     CANNOT_HEAL_DELETION,
+    STILL_LOST,
 
     // Archives
     NO_ZIP,

@@ -9,7 +9,9 @@ import io.registry.server.core.model.config.ConfigHistory;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigTexts;
 import io.registry.server.core.model.config.Deletions;
+import io.registry.server.core.model.config.GrayClient;
 import io.registry.server.core.model.config.GrayIndex;
+import io.registry.server.core.model.config.GrayRelease;
 import io.registry.server.core.model.config.Losses;
 import io.registry.server.core.model.naming.CheckRules;
 import io.registry.server.core.model.naming.ClusterConfig;
@@ -277,14 +279,27 @@ public record PersistentState(
         if (!losses.recovering() || losses.settled().contains(key)) {
             return false;
         }
-        ConfigEntry entry = configuration.get(key);
-        if (entry != null) {
-            return Math.max(entry.changedMillis(), gray.of(key).changedMillis()) < losses.restoredMillis();
+        if (configuration.containsKey(key)) {
+            return losses.restoredMillis() != 0;
         }
         return !gray.of(key).hasText(md5)
                 && !deletions.explain(key, md5)
                 && history.versions(key).stream()
                         .noneMatch(version -> version.entry().md5().equals(md5));
+    }
+
+    /** Returns whether a gray release that covers a client was started, changed or stopped after the latest restore. */
+    public boolean isReleasedAnewFor(ConfigKey key, GrayClient client) {
+        long restored = losses.restoredMillis();
+        return restored != 0
+                && Stream.concat(
+                                gray.of(key).all().stream()
+                                        .filter(release -> release.entry().changedMillis() >= restored)
+                                        .map(GrayRelease::rule),
+                                history.versions(key).stream()
+                                        .filter(version -> version.atMillis() >= restored)
+                                        .flatMap(version -> Stream.ofNullable(version.gray())))
+                        .anyMatch(rule -> rule.matches(key, client));
     }
 
     /** Returns whether an absent entry may be a lost one, for a client that knows only its name. */

@@ -42,6 +42,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** States the rule for lost entries, with applications that keep their copies as nacos-client does. */
 class LossPropertiesTest {
@@ -236,6 +237,30 @@ class LossPropertiesTest {
 
         assertThat(fresh.connect(shop).lost()).containsExactly(KEYS.get(0));
         assertThat(shop.copies).containsEntry(KEYS.get(0), "rotated");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"stop", "change", "describe"})
+    void aWriteThatIsNotMeantForAnApplicationTakesNoLaterEditFromIt(String write) {
+        ConfigKey key = KEYS.get(0);
+        Cluster old = new Cluster(FeatureLevel.SUPPORTED, true).connect(shop);
+        old.publish(key, "old");
+        old.release(key, "promoted");
+        PersistentState backup = old.store.state();
+        old.stopRelease(key);
+        old.publish(key, "promoted");
+        Cluster fresh = new Cluster(FeatureLevel.SUPPORTED, true);
+        fresh.restore(backup);
+        time.advance(Duration.ofSeconds(1));
+
+        switch (write) {
+            case "stop" -> fresh.stopRelease(key);
+            case "change" -> fresh.release(key, "another");
+            default -> await(fresh.operator.describe(OPERATOR, key, "ask the shop's team", null, ""));
+        }
+
+        assertThat(fresh.connect(shop).lost()).containsExactly(key);
+        assertThat(shop.copies).containsEntry(key, "promoted");
     }
 
     @Test

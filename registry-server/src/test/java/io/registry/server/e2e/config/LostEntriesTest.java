@@ -87,7 +87,10 @@ class LostEntriesTest {
             assertThat(stale(holder, "lost")).isEmpty();
 
             operator.ok("config gray start", group + "/lost", "canary", "--addresses=127.0.0.9", "--text=limit=5");
-            operator.ok("config gray stop", group + "/lost", "canary");
+            assertThat(operator.run("config gray stop", group + "/lost", "canary")
+                            .is(0)
+                            .err())
+                    .contains("is lost", "config lost");
 
             assertThat(stale(holder, "lost")).isEmpty();
             assertThat(holder.query("lost").errorCode()).isEqualTo(500);

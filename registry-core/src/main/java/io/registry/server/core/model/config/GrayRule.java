@@ -141,7 +141,7 @@ public final class GrayRule implements Comparable<GrayRule> {
     }
 
     /** As in Nacos, a client that demands a tag can get the beta, but nothing else. */
-    boolean matches(ConfigKey key, GrayClient client) {
+    public boolean matches(ConfigKey key, GrayClient client) {
         return (!client.onlyTagged() || isBeta() || tag() != null) && matcher.matches(key, client);
     }
 

@@ -181,6 +181,7 @@ public record RollbackCalls(ChangeSetCalls changeSets, Rollbacks plans, Listener
     public Response stop(HttpCall call, String name) {
         ConfigKey key = caughtUp(call);
         GrayRelease release = configuration().release(key, name);
+        boolean lost = configuration().texts(key).loss() != null;
         RefreshPlan plan = refresh(
                 call,
                 heal(call),
@@ -197,7 +198,19 @@ public record RollbackCalls(ChangeSetCalls changeSets, Rollbacks plans, Listener
                         configuration()
                                 .gray()
                                 .stop(call.origin(), key, name, ConfigCalls.casMd5(call), message, plan.refresh()));
-        return response(call, plan);
+        return response(call, lost ? warningOfLoss(plan, key) : plan);
+    }
+
+    /** Nobody can tell whether the release's clients have its content, or a later one that was meant for all. */
+    private static RefreshPlan warningOfLoss(RefreshPlan plan, ConfigKey key) {
+        Note lost = new Note(
+                key + " is lost, so its listeners may keep the release's content; publish the entry, or see"
+                        + " 'registry config lost'",
+                Fault.STILL_LOST.with());
+        return new RefreshPlan(
+                plan.refresh(),
+                Note.join(Stream.concat(Stream.ofNullable(plan.warning()), Stream.of(lost))
+                        .toList()));
     }
 
     private static RegistryException conflict() {
