@@ -527,10 +527,15 @@ public final class ServiceView {
     /** A retained instance may be dead, so it must not get the calls of those that are known to be alive. */
     private boolean onlySickCanServe(List<InstanceBytes> enabled) {
         Set<InstanceKey> retained = state.retained();
-        Predicate<Instance> serves = each -> takesTraffic(each) && !retained.contains(each.key());
-        return enabled.stream().map(InstanceBytes::instance).noneMatch(serves)
-                && enabled.stream()
-                        .anyMatch(each -> each.isMarked() && each.instance().weight() > 0);
+        Predicate<InstanceBytes> well = each -> takesTraffic(each.instance());
+        List<InstanceBytes> callable = enabled.stream()
+                .filter(well.or(each -> each.isMarked() && each.instance().weight() > 0))
+                .toList();
+        List<InstanceBytes> alive = callable.stream()
+                .filter(each -> !retained.contains(each.instance().key()))
+                .toList();
+        return !callable.isEmpty()
+                && (alive.isEmpty() ? callable : alive).stream().noneMatch(well);
     }
 
     /** Drops the marks too, because Dubbo connects again to an instance whose metadata change. */

@@ -7,6 +7,7 @@ import io.registry.distro.port.Cancellable;
 import io.registry.distro.port.DistroClock;
 import io.registry.distro.port.DistroTimer;
 import io.registry.server.core.client.InstanceBytes;
+import io.registry.server.core.model.naming.Sickness;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -171,8 +172,9 @@ final class WarmUps {
                 continue;
             }
             Long started = before.sinceMillis();
-            if (started == null && !ServiceView.takesTraffic(instance)) {
-                warming = warming.plus(instance.key(), before);
+            // The server's check finds only after the registration that an instance is not ready yet.
+            if (!ServiceView.takesTraffic(instance) && (started == null || Sickness.of(instance) != null)) {
+                warming = warming.plus(instance.key(), new Warming(null, 0));
                 continue;
             }
             long since = started == null ? now : started;

@@ -92,6 +92,28 @@ class SicknessTest extends TrafficFixture {
     }
 
     @Test
+    void aRetainedInstanceThatWasSickGetsNoCallsBesideThoseThatWereWell() {
+        List<String> well = register("10.1.0.", 10);
+        register(C, sick(C));
+
+        lose(C);
+        well.forEach(this::lose);
+
+        assertThat(shown(Selection.ALL)).contains(C);
+        assertThat(called(Selection.ALL)).hasSameElementsAs(well);
+    }
+
+    @Test
+    void ifAllRetainedInstancesWereSickTheyStillStandIn() {
+        List<String> all = register("10.1.0.", 10);
+        all.forEach(ip -> register(ip, sick(ip)));
+
+        all.forEach(this::lose);
+
+        assertThat(called(Selection.ALL)).hasSameElementsAs(all);
+    }
+
+    @Test
     void whatElseTakesAnInstanceOutKeepsItsMeaning() {
         register(A, sick(A).with(0, true, sick(A).metadata()));
         register(B, sick(B).with(1, false, sick(B).metadata()));

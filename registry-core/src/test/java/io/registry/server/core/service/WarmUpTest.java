@@ -102,6 +102,21 @@ class WarmUpTest extends TrafficFixture {
     }
 
     @Test
+    void anInstanceThatProvesSickDuringItsWarmUpBeginsItAgain() {
+        register("new", NEW);
+        pass(5_000);
+        register("new", NEW.withSickness("status 503"));
+        pass(600_000);
+
+        register("new", NEW);
+
+        pass(14_000);
+        assertThat(weight(EAST)).isEqualTo(1.4);
+        pass(47_000);
+        assertThat(weight(EAST)).isEqualTo(0.7);
+    }
+
+    @Test
     void aMovedOrReconnectedClientIsNotNewButARestartedOneIs() {
         register("first", NEW);
         pass(31_000);
