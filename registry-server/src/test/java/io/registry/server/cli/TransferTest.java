@@ -705,6 +705,23 @@ class TransferTest {
         }
     }
 
+    @Test
+    void followingFillsATargetThatWasWiped() {
+        String namespace = there.newNamespace();
+        there.publish(namespace, "a", "first");
+        try (TestServer site = TestServer.start();
+                TransferRun run = importing(there.address(), site.address(), namespace, "--follow --interval=1")) {
+            run.awaitOutput("following changes");
+
+            site.stop();
+            site.deleteData();
+            site.restart();
+
+            run.awaitOutput("/G/a: ");
+            assertThat(Side.of(site).text(namespace, "a")).isEqualTo("first");
+        }
+    }
+
     private static boolean restores(TestServer server, byte[] backup) {
         return server.passesProbe("liveness")
                 && server.http()

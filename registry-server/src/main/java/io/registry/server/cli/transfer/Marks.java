@@ -8,11 +8,13 @@ import io.registry.server.remote.RemoteServer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * The {@link ImportMark}s of this project's server, written in batches. A mark is set after its item is
@@ -49,16 +51,19 @@ final class Marks {
         // A lagging member's mark would replace a newer one. Only a run that writes here must have a majority anyway.
         boolean consistent = options.imports() && !options.dryRun();
         try {
-            own
-                    .list(
-                            Call.get(PATH).with("consistent", consistent),
-                            row -> new ImportMark(
-                                    Json.text(row, "item"), Json.text(row, "remote"), Json.text(row, "fingerprint")),
-                            ImportMark::item)
-                    .stream()
+            List<ImportMark> stored = own.list(
+                    Call.get(PATH).with("consistent", consistent),
+                    row -> new ImportMark(
+                            Json.text(row, "item"), Json.text(row, "remote"), Json.text(row, "fingerprint")),
+                    ImportMark::item);
+            if (consistent) {
+                // A target that has lost its data has lost these marks too. What it lacks is then new, and not deleted.
+                Set<String> items = stored.stream().map(ImportMark::item).collect(Collectors.toSet());
+                marks.keySet().removeIf(item -> !items.contains(item) && !unsaved.containsKey(item));
+            }
+            stored.stream()
                     .filter(mark -> !unsaved.containsKey(mark.item()))
-                    .forEach(mark ->
-                            marks.merge(mark.item(), mark, (known, stored) -> applies(stored) ? stored : known));
+                    .forEach(mark -> marks.merge(mark.item(), mark, (known, read) -> applies(read) ? read : known));
             loaded = true;
         } catch (RemoteException e) {
             if (!e.isDenial()) {
@@ -68,7 +73,7 @@ final class Marks {
         }
     }
 
-    /** Adds the marks that other runs have stored meanwhile. */
+    /** Reads the marks again, which other runs may have changed meanwhile. */
     void reload() throws RemoteException, InterruptedException {
         if (loaded) {
             load();
