@@ -71,7 +71,11 @@ public final class LostEntries {
         }
         Losses.Mark known = texts.loss();
         if (known == null ? count() < Losses.ENTRIES_MAX : known.takes(md5)) {
-            unstored.merge(key, new Losses.Mark(wallMillis.getAsLong(), md5), (first, next) -> first.plus(Set.of(md5)));
+            // A release that has begun since the restore must reach its clients, whoever reports first.
+            long at = texts.plain() == null
+                    ? wallMillis.getAsLong()
+                    : state.losses().restoredMillis();
+            unstored.merge(key, new Losses.Mark(at, md5), (first, next) -> first.plus(Set.of(md5)));
             storeMarks();
         }
         return true;

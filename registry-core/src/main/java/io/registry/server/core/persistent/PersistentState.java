@@ -12,6 +12,7 @@ import io.registry.server.core.model.config.Deletions;
 import io.registry.server.core.model.config.GrayClient;
 import io.registry.server.core.model.config.GrayIndex;
 import io.registry.server.core.model.config.GrayRelease;
+import io.registry.server.core.model.config.GrayRule;
 import io.registry.server.core.model.config.Losses;
 import io.registry.server.core.model.naming.CheckRules;
 import io.registry.server.core.model.naming.ClusterConfig;
@@ -291,15 +292,20 @@ public record PersistentState(
     /** Returns whether a gray release that covers a client was started, changed or stopped after the latest restore. */
     public boolean isReleasedAnewFor(ConfigKey key, GrayClient client) {
         long restored = losses.restoredMillis();
-        return restored != 0
-                && Stream.concat(
-                                gray.of(key).all().stream()
-                                        .filter(release -> release.entry().changedMillis() >= restored)
-                                        .map(GrayRelease::rule),
-                                history.versions(key).stream()
-                                        .filter(version -> version.atMillis() >= restored)
-                                        .flatMap(version -> Stream.ofNullable(version.gray())))
-                        .anyMatch(rule -> rule.matches(key, client));
+        if (restored == 0) {
+            return false;
+        }
+        if (history.newest(key) == null) {
+            // Nothing says whom a stopped release has covered.
+            return gray.of(key).changedMillis() >= restored;
+        }
+        Stream<GrayRule> present = gray.of(key).all().stream()
+                .filter(release -> release.entry().changedMillis() >= restored)
+                .map(GrayRelease::rule);
+        Stream<GrayRule> former = history.versions(key).stream()
+                .filter(version -> version.atMillis() >= restored)
+                .flatMap(version -> Stream.ofNullable(version.gray()));
+        return Stream.concat(present, former).anyMatch(rule -> rule.matches(key, client));
     }
 
     /** Returns whether an absent entry may be a lost one, for a client that knows only its name. */

@@ -264,6 +264,41 @@ class LossPropertiesTest {
     }
 
     @Test
+    void aReleaseAfterARestoreReachesItsClientsAlsoIfOthersReportALossFirst() {
+        ConfigKey key = KEYS.get(0);
+        Cluster old = new Cluster(FeatureLevel.SUPPORTED, true).connect(shop, canary);
+        old.publish(key, "old");
+        PersistentState backup = old.store.state();
+        old.publish(key, "later");
+        Cluster fresh = new Cluster(FeatureLevel.SUPPORTED, true);
+        fresh.restore(backup);
+        fresh.release(key, "for the canary");
+        time.advance(Duration.ofSeconds(1));
+
+        fresh.connect(shop, canary);
+
+        assertThat(shop.copies).containsEntry(key, "later");
+        assertThat(canary.copies).containsEntry(key, "for the canary");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theStopOfAReleaseAfterARestoreReachesAClientThatReturnsLater(boolean hasHistory) {
+        ConfigKey key = KEYS.get(0);
+        Cluster cluster = new Cluster(FeatureLevel.SUPPORTED, hasHistory).connect(canary);
+        cluster.publish(key, "good");
+        time.advance(Duration.ofSeconds(1));
+        await(cluster.log.propose(new LossCommand.BeginRecovery(time.wallMillis())));
+        cluster.release(key, "bad");
+        cluster.disconnect();
+
+        cluster.stopRelease(key);
+
+        assertThat(cluster.connect(canary).lost()).isEmpty();
+        assertThat(canary.copies).containsEntry(key, "good");
+    }
+
+    @Test
     void aProviderFindsNoLostMappingAndItsConsumersKeepTheirs() {
         ConfigKey mapping = new ConfigKey("", "mapping", "com.example.shop.Stock");
         ConfigOperator operator = new Cluster(FeatureLevel.SUPPORTED, true).operator;

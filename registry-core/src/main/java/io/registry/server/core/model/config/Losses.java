@@ -28,7 +28,7 @@ public record Losses(
     /**
      * Says that listeners had contents of an entry which this cluster lacks.
      *
-     * @param atMillis when the first of them was seen
+     * @param atMillis when the first of them was seen; for an entry from a backup, when that was restored
      * @param md5s of those contents
      */
     public record Mark(long atMillis, TreePSet<String> md5s) {
