@@ -706,19 +706,25 @@ class TransferTest {
     }
 
     @Test
-    void followingFillsATargetThatWasWiped() {
+    void followingSaysThatItsTargetWasWipedAndANewRunFillsIt() {
         String namespace = there.newNamespace();
         there.publish(namespace, "a", "first");
-        try (TestServer site = TestServer.start();
-                TransferRun run = importing(there.address(), site.address(), namespace, "--follow --interval=1")) {
-            run.awaitOutput("following changes");
+        try (TestServer site = TestServer.start()) {
+            try (TransferRun run = importing(there.address(), site.address(), namespace, "--follow --interval=1")) {
+                run.awaitOutput("following changes");
 
-            site.stop();
-            site.deleteData();
-            site.restart();
+                site.stop();
+                site.deleteData();
+                site.restart();
 
-            run.awaitOutput("/G/a: ");
-            assertThat(Side.of(site).text(namespace, "a")).isEqualTo("first");
+                run.awaitOutput("the target has lost its marks");
+            }
+            Side wiped = Side.of(site);
+            assertThat(wiped.text(namespace, "a")).isEmpty();
+
+            importing(there.address(), site.address(), namespace, "").ends(0);
+
+            assertThat(wiped.text(namespace, "a")).isEqualTo("first");
         }
     }
 

@@ -8,13 +8,11 @@ import io.registry.server.remote.RemoteServer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /**
  * The {@link ImportMark}s of this project's server, written in batches. A mark is set after its item is
@@ -38,6 +36,7 @@ final class Marks {
     private final Lock saving = new ReentrantLock();
     private volatile boolean loaded;
     private volatile boolean refilling;
+    private volatile boolean vanished;
     private volatile String failure = "";
 
     Marks(RemoteServer own, String remote, Options options) {
@@ -56,10 +55,8 @@ final class Marks {
                     row -> new ImportMark(
                             Json.text(row, "item"), Json.text(row, "remote"), Json.text(row, "fingerprint")),
                     ImportMark::item);
-            if (consistent) {
-                // A target that has lost its data has lost these marks too. What it lacks is then new, and not deleted.
-                Set<String> items = stored.stream().map(ImportMark::item).collect(Collectors.toSet());
-                marks.keySet().removeIf(item -> !items.contains(item) && !unsaved.containsKey(item));
+            if (consistent && stored.isEmpty() && !unsaved.keySet().containsAll(marks.keySet())) {
+                vanished = true;
             }
             stored.stream()
                     .filter(mark -> !unsaved.containsKey(mark.item()))
@@ -73,7 +70,7 @@ final class Marks {
         }
     }
 
-    /** Reads the marks again, which other runs may have changed meanwhile. */
+    /** Adds the marks that other runs have stored meanwhile. */
     void reload() throws RemoteException, InterruptedException {
         if (loaded) {
             load();
@@ -171,6 +168,11 @@ final class Marks {
             notes.add(
                     "marks are not stored, so a repeated run cannot tell which side changed an item, and brings back deleted ones: "
                             + failure);
+        }
+        // Copying by itself would replace edits of which applications may have the last copy, and hinder a restore.
+        if (vanished) {
+            notes.add("the target has lost its marks, and perhaps its data; what it lacks is not copied again"
+                    + " until you restore it, or start this command anew");
         }
         marks.values().stream()
                 .filter(mark -> !applies(mark))
