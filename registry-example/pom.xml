@@ -16,8 +16,6 @@
   <properties>
     <!-- Only what applications put on their class path is for a repository. -->
     <maven.deploy.skip>true</maven.deploy.skip>
-    <!-- Most of the process tests wait, for what a program shows after some seconds. -->
-    <example.forks>3</example.forks>
   </properties>
 
   <dependencies>
@@ -189,7 +187,8 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <forkCount>${example.forks}</forkCount>
+          <!-- The examples have the timeouts of real applications, which a cold JVM misses beside those of other classes. -->
+          <forkCount>1</forkCount>
           <!-- ExamplesIT is the longest, and must start first. -->
           <runOrder>alphabetical</runOrder>
           <systemPropertyVariables>
