@@ -30,7 +30,7 @@ class RestartedClientTest extends WithStubServer {
     private static final ServiceKey SERVICE = new ServiceKey("public", "DEFAULT_GROUP", "s");
     private static final Instance ON_DISK = Instance.of("10.0.0.1", 80);
 
-    private final List<List<Instance>> heard = new CopyOnWriteArrayList<>();
+    private final List<List<String>> heard = new CopyOnWriteArrayList<>();
     private int port;
 
     @BeforeEach
@@ -48,11 +48,11 @@ class RestartedClientTest extends WithStubServer {
 
     private void listen(NamingService client) {
         var unused = client.subscribeAsync(
-                "s", "DEFAULT_GROUP", InstanceSelector.all(), change -> heard.add(change.instances()));
-    }
-
-    private boolean hasHeardOf(String ip) {
-        return heard.stream().flatMap(List::stream).anyMatch(each -> each.ip().equals(ip));
+                "s",
+                "DEFAULT_GROUP",
+                InstanceSelector.all(),
+                change -> heard.add(
+                        change.instances().stream().map(Instance::address).toList()));
     }
 
     @ParameterizedTest
@@ -64,8 +64,8 @@ class RestartedClientTest extends WithStubServer {
         try (NamingService next = restarted().build()) {
             listen(next);
 
-            Await.until("heard", () -> hasHeardOf(now));
-            assertThat(heard).singleElement().satisfies(list -> assertThat(list).hasSize(1));
+            Await.until("heard", () -> heard.contains(List.of(now + ":80")));
+            assertThat(heard).hasSize(1);
         }
     }
 
@@ -76,7 +76,7 @@ class RestartedClientTest extends WithStubServer {
         try (NamingService next = restarted().build()) {
             listen(next);
 
-            Await.until("heard", () -> hasHeardOf(ON_DISK.ip()));
+            Await.until("heard", () -> heard.contains(List.of(ON_DISK.address())));
         }
     }
 
@@ -94,7 +94,7 @@ class RestartedClientTest extends WithStubServer {
             listen(next);
             listening.complete(true);
 
-            Await.until("heard of the empty list", () -> heard.contains(List.<Instance>of()));
+            Await.until("heard of the empty list", () -> heard.contains(List.<String>of()));
         } finally {
             listening.complete(true);
         }
