@@ -189,7 +189,6 @@
         <configuration>
           <!-- The examples have the timeouts of real applications, which a cold JVM misses beside those of other classes. -->
           <forkCount>1</forkCount>
-          <!-- ExamplesIT is the longest, and must start first. -->
           <runOrder>alphabetical</runOrder>
           <systemPropertyVariables>
             <tests.project.version>${project.version}</tests.project.version>
